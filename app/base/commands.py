@@ -91,6 +91,8 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     # Do
     CommandSpec("do.send", "s", "Send coins", "Send a payment from your wallet.", "app.send", scope=RUN),
     CommandSpec("do.mine", "z", "Mine now", "Let the selected node propose a block now, if the protocol allows it.", "mine", scope=RUN),
+    CommandSpec("mining.start", "", "Mine into my wallet", "Have a miner pay the rewards for its blocks to the selected account.", "app.page('wallet_dialogs.mining:start_mining')", scope=RUN),
+    CommandSpec("mining.stop", "", "Stop mining", "Let your miner keep its rewards from now on.", "app.page('wallet_dialogs.mining:stop_mining')", scope=RUN),
     CommandSpec("do.fault", "f", "Cut, stop, slow down", "Cause a fault in the network, or heal it.", "app.page('views.network.strikes:ask_fault')", scope=RUN),
     CommandSpec("do.heal", "", "Heal the network", "End all faults, and open all links that were cut.", "heal", scope=RUN),
     # The selection
@@ -233,7 +235,10 @@ KINDS: Final = {
 }
 """Commands for a certain kind of item. The menu offers them wherever one is selected."""
 
-MENU_URGENT: Final = ("go.answer", "wallet.speed-up", "wallet.cancel", "thing.follow", "thing.open")
+MENU_MINING: Final = ("mining.start", "mining.stop")
+"""They are listed with the wallet's entries, and first where mining is watched."""
+
+MENU_URGENT: Final = ("go.answer", *MENU_MINING, "wallet.speed-up", "wallet.cancel", "thing.follow", "thing.open")
 """What the menu begins with, as far as it applies to the selected item. The page's own commands follow."""
 
 MENU_MAIN: Final = (

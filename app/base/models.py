@@ -131,6 +131,8 @@ class ChainBlock(NamedTuple):
     """Whether it counts only after a vote. One that loses has failed, and nobody has followed it."""
     letter: str = ""
     """What tells it from several rivals."""
+    is_own: bool = False
+    """Whether it was mined into the user's wallet."""
 
 
 class Followers(NamedTuple):

@@ -32,7 +32,8 @@ from app.run.tag import LESSON, RunTag, is_experiment
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.ledger.block_run import runs_code
 from chain.replay import Bookmark, Replay
-from chain.simulation.commands import Command, DoubleSpend, MineBlock, RequestCoins, SubmitTransaction
+from chain.simulation import payees
+from chain.simulation.commands import Command, DoubleSpend, MineBlock, RequestCoins, SetPayee, SubmitTransaction
 from chain.simulation.simulation import Failure, Simulation
 from chain.simulation.unlogged_commands import may_have_strays
 from chain.simulation.world import World
@@ -514,6 +515,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
         if isinstance(command, MineBlock) and not self.simulation.world.consensus.rules.proposes_on_demand:
             # Its key is hidden then, so it must not reach an agent.
             raise CommandRefused("command/propose", "under this protocol nobody can propose a block out of turn")
+        if isinstance(command, SetPayee) and command.address is not None and (reason := self.explain_no_payee()):
+            raise CommandRefused(payees.RULE, reason)
         if self.send is not None:
             self.send(command)  # the result arrives later
             return b""
@@ -537,6 +540,13 @@ class Session(msgspec.Struct, eq=False, dict=True):
         if record.kind == "refused-transaction":
             raise InvalidTransaction(record.rule, record.reason)
         return record.subject
+
+    def explain_no_payee(self) -> str:
+        """Return why nobody may mine into a wallet in this run; empty if the user may."""
+        if self.is_lesson:
+            return "in a lesson, you can't mine into your wallet, so that marks stay fair"
+        is_served = self.send is not None or not isinstance(self.notes, str)
+        return payees.IN_CLASS if is_served else payees.explain_no_payee(self.simulation.world)
 
     def _complete_moment(self, time_us: TimeUs) -> None:
         """Handle all events up to a time. Not in a lesson, whose records and grading need the times of its actions."""

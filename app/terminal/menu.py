@@ -13,6 +13,7 @@ from app.base.commands import (
     MENU,
     MENU_GROUPS,
     MENU_MAIN,
+    MENU_MINING,
     MENU_URGENT,
     PAGES,
     PANEL_KEYS,
@@ -33,6 +34,7 @@ from app.terminal.shell.keys_in_force import Available, list_available, list_nod
 from app.terminal.shell.menu import MenuEntry, list_commands
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.explorer.lists import LISTS, open_list
+from app.terminal.views.explorer.mining import MiningPage
 from app.terminal.views.network.node import NodePage, list_switches
 from app.terminal.views.wallet import menu as wallet
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -74,9 +76,10 @@ def build_menu(app: WalletProgram) -> MenuEntry:
     own_ids.sort(key=partial(_rank, screen))
     first = [entries[command_id] for command_id in _choose_first(entries, own_ids)]
     general = {command_id: entry for command_id, entry in entries.items() if command_id not in own_ids}
+    mining = [general.pop(command_id) for command_id in MENU_MINING if command_id in general]
     groups = [
         _build_group("On this page", [entries[command_id] for command_id in own_ids]),
-        _build_group(WALLET_GROUP, list(_iter_wallet_entries(app))),
+        _build_group(WALLET_GROUP, list(_iter_wallet_entries(app, mining))),
         *_iter_groups(app, general),
     ]
     everything = MenuEntry(
@@ -129,6 +132,8 @@ def _is_own(app: WalletProgram, command: Available, entity: Entity | None) -> bo
         return True
     if command.id in ("thing.open", "thing.copy"):  # a list may also open and copy lines that have no page
         return entity is not None or command.node is not app.screen
+    if command.id in MENU_MINING:
+        return isinstance(app.screen, MiningPage)
     if command.id == "go.answer":
         return app.run_shown.is_lesson
     return entity is not None and entity.kind in KINDS.get(command.id, ())
@@ -201,7 +206,7 @@ def _build_group(title: str, entries: list[MenuEntry]) -> MenuEntry:
     return MenuEntry(title, cut(summary, SUMMARY_CELLS), group=tuple(entries))
 
 
-def _iter_wallet_entries(app: WalletProgram) -> Iterator[MenuEntry]:
+def _iter_wallet_entries(app: WalletProgram, mining: list[MenuEntry]) -> Iterator[MenuEntry]:
     """Yield the wallet's entries under their headings. They work from every page."""
     if app.get_view("wallet") is None:
         return
@@ -215,6 +220,9 @@ def _iter_wallet_entries(app: WalletProgram) -> Iterator[MenuEntry]:
             obstacle=NO_ACCOUNT if choice in blocked and choice.key else "",
             words=choice.more,
         )
+    if mining:
+        yield MenuEntry("Mining")
+        yield from mining
 
 
 def _iter_groups(app: WalletProgram, general: Entries) -> Iterator[MenuEntry]:

@@ -72,10 +72,24 @@ def _explain_exporting(now: Situation) -> str:
     return "" if cast("AccessPage", now.screen).has_anchors else "There is no anchor yet."
 
 
+def _explain_mining(now: Situation) -> str:
+    from app.terminal.wallet_dialogs.mining import explain_no_start
+
+    return explain_no_start(now.app)
+
+
+def _explain_end_of_mining(now: Situation) -> str:
+    from app.terminal.wallet_dialogs.mining import explain_no_stop
+
+    return explain_no_stop(now.app)
+
+
 OBSTACLES: Final[dict[str, Callable[[Situation], str]]] = {
     "wallet.speed-up": _explain_replacing,
     "wallet.cancel": _explain_replacing,
     "wallet.label": _explain_labelling,
+    "mining.start": _explain_mining,
+    "mining.stop": _explain_end_of_mining,
     "thing.follow": _explain_following,
     "page.debug": _explain_debugging,
     "lab.stop": _explain_stopping,

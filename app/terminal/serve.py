@@ -13,6 +13,7 @@ from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused
 from app.terminal.widgets.qr_code import QrCode, get_qr_rows
 from chain.errors import ChainroomError
+from chain.simulation.payees import find_payee
 
 if TYPE_CHECKING:
     from app.server.classroom.room import Classroom
@@ -155,6 +156,8 @@ def _start(app: "Program") -> None:
     invite_class(room)
     if missing := room.members.explain_missing_keys():
         app.show_notice(missing, "warning")
+    if find_payee(host.world, host.now_us):
+        app.show_notice("Mining into your wallet ends when the first person joins, so that the podium stays fair.")
     server = Server(build_api(host, access, {*LOOPBACK, *names}, room))
     link = _SessionLink(app, room)
     room.on_new_class = link.drop_class

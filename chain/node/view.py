@@ -38,6 +38,16 @@ class Template(NamedTuple):
     transactions: frozenset[bytes]
 
 
+class Payee(NamedTuple):
+    """An account that a miner pays for a while, instead of its former one."""
+
+    node: int
+    address: Address
+    former: Address
+    since_us: TimeUs
+    until_us: TimeUs = NEVER
+
+
 @dataclass(slots=True)
 class Tables:
     """The shared tables of a run."""
@@ -68,6 +78,12 @@ class Tables:
     """Before rules version 6, when participants took over their nodes: all later blocks were theirs."""
     templates: dict[tuple[int, int], Template] = field(default_factory=dict)
     """By node and time of the find, because a secret block is built later. Copies of the run share it."""
+    payees: tuple[Payee, ...] = ()
+    """What ``set-payee`` has done to ``proposers``, oldest first."""
+
+    def set_proposer(self, node: int, address: Address) -> None:
+        """Change a node's account for block rewards."""
+        self.proposers = (*self.proposers[:node], address, *self.proposers[node + 1 :])
 
     def set_template(self, node: int, now_us: int, transactions: tuple[bytes, ...] | None) -> None:
         """Note what the block that a node finds now consists of; with None, it is like any other."""

@@ -36,6 +36,7 @@ from chain.simulation.double_spend_attack import start_double_spend
 from chain.simulation.facts import is_heaviest_followed
 from chain.simulation.faucet import request_coins, send_from_faucet
 from chain.simulation.faults import begin_fault, end_faults, find_faults, get_payers
+from chain.simulation.payees import apply_payee, end_payee, has_payee
 from chain.simulation.world import World
 from chain.units import COIN, DAY, Address, Hash, NodeId
 from chain.work import KEY_WORK, spend
@@ -47,6 +48,7 @@ JOINERS = "\u200c\u200d\u180e"
 """Invisible characters that belong to the spelling of Persian, Indic and Mongolian names."""
 """Maximum length of a name in characters."""
 MAX_LAG_US = DAY
+MAX_HASH_RATE_PER_S = 10**18
 MAX_PUBLISHED_BYTES = 2 * 1024 * 1024
 
 
@@ -144,15 +146,14 @@ def _(command: c.TakeNode, world: World) -> None:
     if command.name.casefold() in [known.name.casefold() for known in tables.owners.values() if known is not owner]:
         raise CommandRefused("command/name", f"the owner of another node is called {command.name}")
     world.record_command(command)
+    end_payee(world)  # the run is a class from now on
     tables.owners = {**tables.owners, command.node: command}
     if world.setup.rules_version >= 6:  # what a node mines by itself is not its owner's doing
         return
     if owner is None:
         tables.owned_since_us = {**tables.owned_since_us, command.node: world.now_us}
     if world.consensus.find(HashingAgent, command.node):  # a miner's blocks need no key
-        first = tables.proposers[: command.node]
-        rest = tables.proposers[command.node + 1 :]
-        tables.proposers = (*first, Address(command.address), *rest)
+        tables.set_proposer(command.node, Address(command.address))
 
 
 @_apply.register
@@ -164,7 +165,7 @@ def _(command: c.LeaveNode, world: World) -> None:
     world.record_command(command)
     tables.owners = {other: known for other, known in tables.owners.items() if other != node}
     if node < world.node_count:
-        tables.proposers = (*tables.proposers[:node], world.setup.proposers[node], *tables.proposers[node + 1 :])
+        tables.set_proposer(node, world.setup.proposers[node])
 
 
 @_apply.register
@@ -281,9 +282,9 @@ def _(command: c.SetNextBlock, world: World) -> None:
         rule = head.height + 1, command.gas_limit
         tables.limits = {node: (*tables.limits.get(node, ()), rule) for node in range(world.node_count)}
     if command.coinbase is not None:
-        coinbase = Address(command.coinbase)
-        node = command.node
-        tables.proposers = (*tables.proposers[:node], coinbase, *tables.proposers[node + 1 :])
+        if has_payee(world, command.node):
+            end_payee(world)
+        tables.set_proposer(command.node, Address(command.coinbase))
 
 
 @_apply.register
@@ -368,7 +369,7 @@ def _(command: c.SetLag | c.SetLinkLag, world: World) -> None:
 @_apply.register
 def _(command: c.SetHashRate, world: World) -> None:
     node = NodeId(command.node)
-    if not 0 <= command.hash_rate_per_s <= 10**18:
+    if not 0 <= command.hash_rate_per_s <= MAX_HASH_RATE_PER_S:
         raise CommandRefused("command/hash-rate", f"a hash rate is 0 to 10**18, not {command.hash_rate_per_s}")
     miner = world.consensus.find(HashingAgent, node)
     if miner is None:
@@ -494,6 +495,7 @@ def _(command: c.SetTraffic, world: World) -> None:
 
 
 _apply.register(c.DoubleSpend, lambda command, world: start_double_spend(world, command))
+_apply.register(c.SetPayee, lambda command, world: apply_payee(world, command))
 _apply.register(c.GrantAccess, lambda command, world: apply_access(world, command))
 _apply.register(c.RevokeAccess, lambda command, world: apply_access(world, command))
 _apply.register(c.GrantSending, lambda command, world: apply_sending(world, command))

@@ -304,6 +304,12 @@ class DropTransactions(BaseCommand, frozen=True, omit_defaults=True):
     transaction: bytes = b""
 
 
+class SetPayee(AtNode, frozen=True, omit_defaults=True):
+    """Make a miner pay its blocks to an address or, without one, keep them again. One miner at a time does so."""
+
+    address: _Address | None = None
+
+
 if TYPE_CHECKING:
     Command = BaseCommand
 else:  # all the classes above, except bases, and the faults

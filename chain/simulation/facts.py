@@ -267,6 +267,7 @@ def _find_takeover(world: World, tip: BlockRecord, at_us: TimeUs) -> TimeUs:
 def compute_reward_shares(world: World, at_us: TimeUs, since_us: int = 0) -> dict[int, float]:
     """Return each node's share of the rewards on the best chain since a given time. Empty if there were none."""
     nodes = {address: node for node, address in enumerate(world.tables.proposers)}
+    nodes |= {address: payee.node for payee in world.tables.payees for address in (payee.former, payee.address)}
     earned = dict.fromkeys(range(world.node_count), 0)
     for record in world.tree.iter_branch(world.get_canonical(at_us)):
         if record.parent is None or record.published_us < since_us:

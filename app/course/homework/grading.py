@@ -29,6 +29,7 @@ from app.run.lesson_records import LessonRecord, read_records
 from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork
 from chain.replay import Replay, RunDocument, check_rules_version, read
 from chain.scenario import Scenario, convert_scenario
+from chain.simulation.commands import SetPayee
 from chain.simulation.simulation import Simulation
 from chain.snapshot import Report, ignore_progress
 from chain.work import WORK_PER_S, Job, finish, limit_job, limit_work, scale_job
@@ -225,7 +226,7 @@ def _identify(saved: RunDocument, student: str) -> Lesson:
 
 
 def _check_start(saved: RunDocument, start: Simulation) -> None:
-    """Raise InvalidReplay unless a save begins like its lesson. The network of the save is not built for that."""
+    """Raise InvalidReplay unless a save could be a run of its lesson. Its network is not built for that."""
     assert isinstance(start.scenario, Scenario)
     try:
         with limit_work(IDLE_WORK, TOO_MUCH):
@@ -235,6 +236,8 @@ def _check_start(saved: RunDocument, start: Simulation) -> None:
     texts = {name: getattr(start.scenario, name) for name in TEXTS}
     if replace(scenario, **texts) != start.scenario or [*saved.commands[: len(start.log)]] != start.log:
         raise InvalidReplay("it does not begin like the lesson")
+    if any(isinstance(entry.command, SetPayee) for entry in saved.commands[len(start.log) :]):
+        raise InvalidReplay("it mines into a wallet, which no lesson allows")
 
 
 def _replay(document: SaveDocument, idle_work: int) -> Job[Simulation]:

@@ -35,11 +35,19 @@ def list_own_transactions(world: World, addresses: Iterable[Address], at_us: Tim
 
 
 def build_tree(
-    world: World, at_us: TimeUs, low: int, high: int, node: int | None = None, *, mine: Sequence[TransactionRecord] = ()
+    world: World,
+    at_us: TimeUs,
+    low: int,
+    high: int,
+    node: int | None = None,
+    *,
+    mine: Sequence[TransactionRecord] = (),
+    paid: Collection[Address] = (),
 ) -> tuple[ChainBlock, ...]:
     """Return the published blocks with heights from ``low`` to ``high``, by height.
 
-    With ``node``, return only the blocks it knows, each with its status there.
+    With ``node``, return only the blocks it knows, each with its status there. Blocks that pay an account in ``paid``
+    are marked as the user's.
     """
     known = KnownChain(world, at_us, node)
     index = get_index(world)
@@ -64,6 +72,7 @@ def build_tree(
                 mine=_measure_load(transactions, own_ids).mine if record.index in carriers else (),
                 is_proposal=has_votes,
                 letter=get_letter(world, record, at_us),
+                is_own=record.block.header.proposer in paid,
             )
             blocks.append(block)
     return tuple(blocks)

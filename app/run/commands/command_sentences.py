@@ -86,6 +86,11 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "{node} now tries {hashes} per second",
         "Set the hash rate of {node} to {hashes} per second",
     ),
+    c.SetPayee: Sentences(
+        "{who} had {node} pay its blocks to {account}",
+        "{node} now pays its blocks to {account}",
+        "Have {node} pay its blocks to {account}",
+    ),
     c.ProposeSigner: Sentences(
         "{who} had {node} vote to add {other} as a signer",
         "{node} now votes to add {other} as a signer",
@@ -267,6 +272,12 @@ def _find_variant(command: c.Command) -> Sentences | None:
                 "{who} ended the delay between {node} and {other}",
                 "The link between {node} and {other} is no longer delayed",
                 "Stop delaying the link between {node} and {other}",
+            )
+        case c.SetPayee(address=None):
+            return Sentences(
+                "{who} let {node} keep its rewards again",
+                "{node} keeps its rewards again",
+                "Let {node} keep its rewards",
             )
         case c.ProposeSigner(authorize=False):
             return Sentences(

@@ -16,7 +16,7 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.base.formatting import format_coins, format_span, plural
+from app.base.formatting import format_coins, format_span, plural, to_sentence
 from app.run.blocks.index import get_index
 from app.run.commands.command_words import name_command
 from app.run.new_run import describe_adaptation, set_protocol, warn_of_memory
@@ -90,6 +90,7 @@ class ProtocolSwitch:
         self._held: list[_Held] = []
         self._delays_us: list[int] = []
         self._left_out = Counter[str]()
+        self._mining_refusal = ""
 
     @property
     def percent(self) -> int:
@@ -156,7 +157,10 @@ class ProtocolSwitch:
                 raise CommandRefused("command/propose", "nobody can propose a block out of turn")
             self.simulation.submit(command)
         except CommandRefused as error:
-            self._left_out[f"“{name_command(self.original.world, command)}” ({error.message})"] += 1
+            if isinstance(command, c.SetPayee):
+                self._mining_refusal = error.message
+            else:
+                self._left_out[f"“{name_command(self.original.world, command)}” ({error.message})"] += 1
 
     def _is_early(self, command: c.SubmitTransaction) -> bool:
         """Return whether a transaction's node would refuse it now, but perhaps not in a few blocks."""
@@ -182,6 +186,8 @@ class ProtocolSwitch:
         for reason in _list_refusals(self.simulation.world):
             if reason not in known:
                 self._left_out[f"an event of the scenario ({reason})"] += 1
+        if self._mining_refusal:
+            self.notes.append(f"Mining into your wallet wasn't carried over. {to_sentence(self._mining_refusal)}")
         for text, count in self._left_out.items():
             times = f" {count} times" if count > 1 else ""
             self.notes.append(f"Left out{times}: {text}.")

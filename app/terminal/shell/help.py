@@ -34,7 +34,8 @@ ABOUT = {
     f"For all terms, press {name_keys('go.back', 'app.glossary')}.",
     "NetworkView": "Where the nodes are, what travels between them, and one node's own view of it.",
     "NodePanel": "One node's own view: head, hash rate, mempool, peers, rewards, then what it saw, newest first.",
-    "LiveStrip": "The chain grows to the right. A dot is a transaction, and ◆ one of yours. ✔ marks a final block, and "
+    "LiveStrip": "The chain grows to the right. A dot is a transaction, and ◆ one of yours. "
+    "★ marks a block that you have mined. ✔ marks a final block, and "
     "′ one that is not on the chain. Dashed boxes are still to come. Several rows are a fork, and "
     "letters tell several blocks of one height apart.",
     "TransportBar": "Playback controls and the timeline, at whose cursor all screens show the run. Marks: ◇ fork, "

@@ -23,7 +23,7 @@ FAST: Final = 100
 
 
 class LiveStrip(BlockStrip):
-    """The chain at the cursor, with the user's transactions marked."""
+    """The chain at the cursor, with the user's transactions and blocks marked."""
 
     app: Program
     _node: OfRun[int | None] = None
@@ -61,7 +61,15 @@ class LiveStrip(BlockStrip):
         if (read, self._contest) != self._read:
             self._read = read, self._contest
             low = middle - WINDOW_HEIGHTS
-            blocks = build_tree(world, at_us, low=low, high=middle + WINDOW_HEIGHTS, node=node, mine=mine)
+            blocks = build_tree(
+                world,
+                at_us,
+                low=low,
+                high=middle + WINDOW_HEIGHTS,
+                node=node,
+                mine=mine,
+                paid=self.app.list_mining_accounts(),
+            )
             picture = picture._replace(blocks=blocks)
         if is_waiting_due:
             picture = ChainPicture(

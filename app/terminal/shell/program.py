@@ -281,6 +281,11 @@ class Program(BaseApp):
         """Return what follows each line of a list: an empty line for fingers."""
         return "\n " if self.has_class("-touched") else ""
 
+    def list_mining_accounts(self) -> "set[Address]":
+        """Return the user's accounts that a miner has been told to pay in this run."""
+        paid = {payee.address for payee in self.world.tables.payees}
+        return paid and paid.intersection(self.own_addresses)  # without any, the wallet needn't be loaded
+
     def offers(self, command_id: str | None) -> bool:
         """Return whether to show a command. Fingers need no letters; not all protocols let a node propose a block."""
         if command_id == "go.jump":

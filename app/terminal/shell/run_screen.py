@@ -302,9 +302,12 @@ class RunScreen(Phased, BaseScreen):
     def action_mine(self) -> None:
         """Let the selected node propose a block, or the user's own if none is selected."""
         from chain.simulation.commands import MineBlock
+        from chain.simulation.payees import find_payee
 
+        payee = None if self.app.session is None else find_payee(self.app.world, self.app.world.now_us)
+        own = self.app.own_node if payee is None else payee.node
         entity = self.get_focused_entity()
-        node = entity.key if isinstance(entity, Entity) and entity.kind == "node" else self.app.own_node
+        node = entity.key if isinstance(entity, Entity) and entity.kind == "node" else own
         is_in_class = self.app.session is not None and self.app.session.send is not None  # its server says the result
         if self.app.submit(MineBlock(node)) and not is_in_class:
             self.app.show_notice(f"n{node:02d} made a block.")

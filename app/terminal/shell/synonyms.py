@@ -60,6 +60,8 @@ SYNONYMS: Final = {
     # Acting on the run
     "Send coins": "send, pay, transfer, payment, make a payment, new transaction, send money, withdraw, spend, give",
     "Mine now": "mine, make a block, new block, next block, create a block, propose, produce a block",
+    "Mine into my wallet": "earn, reward, mine, earn coins, start mining, become a miner, mine for myself, payout",
+    "Stop mining": "stop earning, end mining",
     "Cut, stop, slow down": "fault, partition, split, split the network, outage, failure, break, crash, offline, "
     "disconnect, latency, delay, lag, kill a node, stop a node, turn off, packet loss, chaos, isolate, region, "
     "internet",

@@ -1,6 +1,7 @@
 """One block as a box, at three sizes. Every chain is drawn with it, so its marks mean the same everywhere.
 
 ``✔`` is final, ``′`` is not on the chain, a dot is a transaction and ``◆`` one of the user's. Dashed is still to come.
+``★`` was mined into the user's wallet.
 """
 
 from math import ceil
@@ -25,6 +26,7 @@ SMALL: Final = BoxSize(8, 3)
 LARGE: Final = BoxSize(9, 5)
 SIZES: Final = (ROW, SMALL, LARGE)
 DOT: Final = "•"
+OWN: Final = "★"
 _EDGES: Final = {"solid": "╭╮╰╯─│", "dashed": "╭╮╰╯┄┆", "chosen": "┏┓┗┛━┃"}
 _COUPLINGS: Final = {"│": "┤├", "┃": "┫┣"}
 """What a box's side becomes where a line meets it, on the left and on the right."""
@@ -40,6 +42,7 @@ class Box(NamedTuple):
     is_dashed: bool = False
     entity: Any = None
     """What a click on it means."""
+    is_own: bool = False
 
 
 def mark_title(name: str, *, is_final: bool, is_off_chain: bool) -> str:
@@ -54,15 +57,18 @@ def build_box(block: ChainBlock, *, is_rival: bool = False) -> Box:
     is_final = block.state == "final" or block.is_conflicting
     is_off_chain = is_rival or block.state == "stale" or block.is_conflicting
     foot = block.proposer if block.height else ""
+    if block.is_own:
+        foot = "yours"
     if block.state == "stale" and not block.is_conflicting:
         foot = "failed" if block.is_proposal else "stale"
     return Box(
         title=mark_title(f"{block.height}{block.letter}", is_final=is_final, is_off_chain=is_off_chain),
         pen="bad" if block.is_conflicting else block.state,
         load=Load(block.transactions, block.mine),
-        foot=foot,
+        foot=OWN + foot if block.is_own else foot,
         is_dashed=block.is_proposal and block.state in ("pending", "stale") and not block.is_conflicting,
         entity=block.block,
+        is_own=block.is_own,
     )
 
 
@@ -70,7 +76,9 @@ def draw_box(canvas: Canvas, x: int, y: int, box: Box, size: BoxSize, *, cursor_
     """Draw a box from its top left corner, and return the column after it. With a cursor's pen, it is selected."""
     if size.rows == 1:
         end = canvas.put(x, y, box.title, cursor_pen or box.pen, box.entity)
-        return canvas.put(end, y, PAYMENT, "payment", box.entity) if box.load.mine else end
+        if box.load.mine:
+            return canvas.put(end, y, PAYMENT, "payment", box.entity)
+        return canvas.put(end, y, OWN, "yours", box.entity) if box.is_own else end
     style = "dashed" if box.is_dashed else "solid"
     top_left, top_right, low_left, low_right, across, down = tuple(_EDGES["chosen" if cursor_pen else style])
     pen = "strong" if cursor_pen else box.pen
@@ -81,6 +89,8 @@ def draw_box(canvas: Canvas, x: int, y: int, box: Box, size: BoxSize, *, cursor_
     for row in range(y + 1, y + size.rows - 1):
         canvas.put(x, row, f"{down}{' ' * inner}{down}", pen, box.entity)
     canvas.put(x, y + size.rows - 1, f"{low_left}{bottom}{low_right}", pen, box.entity)
+    if box.is_own:
+        canvas.paint(x + 1, y + size.rows - 1, inner, "yours")
     if cursor_pen:
         canvas.paint(x + 1 + len(top) - len(top.lstrip(across)), y, len(top.strip(across)), cursor_pen)
     _draw_load(canvas, x + 1, y + 1, box, size)

@@ -6,6 +6,7 @@ that it could build when it learned of its head. Its nonce counts up at the mine
 which the real target is easier. Nonces that would win are left out, since the run says that none did.
 """
 
+from collections.abc import Collection
 from typing import Final, Literal, NamedTuple
 
 from msgspec.structs import replace
@@ -26,8 +27,9 @@ from chain.consensus.ghost import GhostRules, GhostSeal
 from chain.consensus.proof_of_work import ProofOfWorkRules, WorkSeal
 from chain.encoding import encode
 from chain.ledger.block import NONCE_BYTES, Header
+from chain.simulation.payees import find_payee, get_paid_account
 from chain.simulation.world import World
-from chain.units import SECOND, NodeId, TimeUs
+from chain.units import SECOND, Address, NodeId, TimeUs
 
 MAX_CANDIDATES: Final = 256
 """That are kept: those of a few screens full of miners."""
@@ -66,9 +68,11 @@ class MinerRow(NamedTuple):
     """The name of the block that it works on, or has found."""
     header: Header | None = None
     """Its latest try."""
+    is_own: bool = False
+    """Whether that block pays the user."""
 
 
-_candidates = per_world(dict[tuple[int, int, int], Candidate])
+_candidates = per_world(dict[tuple[int, int, int, Address], Candidate])
 
 
 def has_race(world: World) -> bool:
@@ -76,45 +80,51 @@ def has_race(world: World) -> bool:
     return isinstance(world.consensus.rules, ProofOfWorkRules | GhostRules)
 
 
-def _get_candidate(world: World, node: int, head: BlockRecord, since_us: int) -> Candidate:
+def _get_candidate(world: World, node: int, head: BlockRecord, since_us: int, paid: Address) -> Candidate:
     known = _candidates(world)
-    key = (node, head.index, since_us)
+    key = (node, head.index, since_us, paid)
     if key not in known:
         if len(known) >= MAX_CANDIDATES:
             known.clear()
-        known[key] = _build_candidate(world, node, head, since_us)
+        known[key] = _build_candidate(world, node, head, since_us, paid)
     return known[key]
 
 
-def _build_candidate(world: World, node: int, head: BlockRecord, since_us: int) -> Candidate:
+def _build_candidate(world: World, node: int, head: BlockRecord, since_us: int, paid: Address) -> Candidate:
     rules = world.consensus.rules
     if isinstance(rules, GhostRules):
         difficulty = rules.compute_difficulty(head.state, max(since_us, head.state.time_us + 1))
         seal = encode(GhostSeal(difficulty.to_bytes((difficulty.bit_length() + 7) // 8)))
     else:
         seal = encode(WorkSeal(head.state.next_bits))
-    block = world.view(NodeId(node), TimeUs(since_us)).build_block(head.hash, seal, is_empty=True)
+    block = world.view(NodeId(node), TimeUs(since_us)).build_block(head.hash, seal, is_empty=True, proposer=paid)
     state = rules.apply(head.state, block, ())
     presentation = get_presentation(world)
     return Candidate(block.header, presentation.get_target(rules, state), presentation.get_work(state))
 
 
 class Race:
-    """The miners at a time, largest first. Nothing is hashed until a row is asked for."""
+    """The miners at a time, largest first. Nothing is hashed until a row is asked for.
 
-    def __init__(self, world: World, at_us: TimeUs) -> None:
+    A miner that pays one of the user's ``accounts`` comes before all others, so that it is in view.
+    """
+
+    def __init__(self, world: World, at_us: TimeUs, accounts: Collection[Address] = ()) -> None:
         self.world = world
         self.at_us = at_us
+        self._accounts = accounts
+        payee = find_payee(world, at_us)
+        self.own_miner = payee.node if payee is not None and payee.address in accounts else None
         rates = ((int(node), get_hash_rate(world, node, at_us)) for node in world.consensus.agents)
         self._rates = {node: rate for node, rate in rates if rate}
-        self.miners = sorted(self._rates, key=lambda node: (-self._rates[node], node))
+        self.miners = sorted(self._rates, key=lambda node: (node != self.own_miner, -self._rates[node], node))
         self._running = self._rates.keys() & world.network.links.get_online(at_us).tolist()
         self._total = sum(self._rates[node] for node in self._running)
         self.largest_share = max((self._rates[node] / self._total for node in self._running), default=0)
         self._dishonest = set(list_dishonest(world, at_us))
         self._interval_us = get_interval_us(world)
         self._head = get_canonical(world, at_us)
-        self.next = _get_candidate(world, 0, self._head, self._head.published_us)
+        self.next = _get_candidate(world, 0, self._head, self._head.published_us, get_paid_account(world, 0, at_us))
         """A block on the canonical chain, for its target and difficulty."""
 
     def build_row(self, node: int) -> MinerRow:
@@ -122,8 +132,8 @@ class Race:
         world = self.world
         name = name_node(world, node)
         if node not in self._running:
-            return MinerRow(node, name, 0, "off")
-        row = MinerRow(node, name, self._rates[node] / self._total, "at work")
+            return MinerRow(node, name, 0, "off", is_own=node == self.own_miner)
+        row = MinerRow(node, name, self._rates[node] / self._total, "at work", is_own=node == self.own_miner)
         if node in self._dishonest:  # it may be mining on blocks that it keeps secret
             return row._replace(status="dishonest")
         head = get_node_head(world, node, self.at_us)
@@ -146,7 +156,7 @@ class Race:
     def _find_try(self, node: int, head: BlockRecord) -> Header | None:
         """Return a miner's latest try; None if the target lets none lose."""
         since_us = max(head.published_us, head.get_known_us(NodeId(node)))
-        candidate = _get_candidate(self.world, node, head, since_us)
+        candidate = _get_candidate(self.world, node, head, since_us, get_paid_account(self.world, node, self.at_us))
         hashes = self._rates[node] * (self.at_us - since_us) // SECOND
         count = hashes * candidate.real_work // candidate.work
         target = max(candidate.target, self.next.target)  # the latter is on the screen
@@ -169,6 +179,7 @@ class Race:
             status="won",
             block=name_block(self.world, record, self.at_us),
             header=record.block.header,
+            is_own=record.block.header.proposer in self._accounts,
         )
 
     def describe_state(self) -> str:
@@ -203,7 +214,8 @@ _REASONS: Final[dict[Status, str]] = {
     "without payments. The simulation draws by chance when each miner wins, and only then packs the payments and "
     "searches for the block's own nonce. Nonces that would win earlier are left out here.",
     "won": "This is the block's own hash, and it meets the target. The simulation has drawn when the miner wins, by "
-    "its hash rate. Then it has packed the payments and searched for this nonce, beginning at zero.",
+    "its hash rate. Then it has packed the payments and searched for this nonce, beginning at zero. That search "
+    "takes no simulated time, so the nonce can be far ahead of the other miners', above all after “Mine now”.",
     "off": "This node is switched off, so it tries nothing.",
     "waits": "In this run, a block is mined only when you ask for one.",
     "not allowed": "This node lacks the permission to make blocks.",

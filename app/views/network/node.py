@@ -43,6 +43,7 @@ from chain.network.regions import REGIONS, YEARS
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.commands import SetLag
 from chain.simulation.joining import is_voted
+from chain.simulation.payees import get_paid_account
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import HOUR, MILLISECOND, NodeId, TimeUs
@@ -89,7 +90,7 @@ def build_fields(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[Name
         *_iter_twins(world, node, at_us),
         _build_mempool(world, node, at_us, tip),
         _build_peers(simulation, node, at_us),
-        _build_rewards(world, node, get_node_head(world, node, at_us)),
+        _build_rewards(world, node, at_us),
     )
 
 
@@ -175,9 +176,10 @@ def _build_peers(simulation: Simulation, node: int, at_us: TimeUs) -> NamedValue
     return NamedValue("peers", "peers", " · ".join(parts), "warning" if connected < len(peers) or lag_us else "text")
 
 
-def _build_rewards(world: World, node: int, head: BlockRecord) -> NamedValue:
+def _build_rewards(world: World, node: int, at_us: TimeUs) -> NamedValue:
+    head = get_node_head(world, node, at_us)
     owner = world.tables.owners.get(node)
-    proposer = owner.address if owner else world.tables.proposers[node]
+    proposer = owner.address if owner else get_paid_account(world, node, at_us)
     index = get_index(world)
     count, _ = index.get_earnings(proposer, head)
     balance = world.ledger.state(head.hash).get_account(proposer).balance

@@ -16,7 +16,7 @@ from chain.consensus.proof_of_authority import CliqueRules
 from chain.economy.applications import APPLICATIONS
 from chain.encoding import encode
 from chain.lab.chaos.edges import HOP_US, LAG_US, EdgeSchedule
-from chain.lab.chaos.random_commands import RandomCommands, get_fields
+from chain.lab.chaos.random_commands import DRAWN_KINDS, RandomCommands, get_fields
 from chain.lab.chaos.rush import Rush
 from chain.lab.chaos.steps import DISTURBED_US, HASH_RATE_PER_S, INTERVAL_US, Dice, TimedCommand
 from chain.lab.chaos.transactions import Payer
@@ -106,7 +106,7 @@ def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
         schedule = tuple(EdgeSchedule(dice, world).draw(turn // 2))
         return Plan(table, schedule, replay="here" if dice.is_one_in(8) else "never", checks_refusals=False)
     commands = RandomCommands(dice, world.node_count, world.setup.ledger)
-    kinds = get_args(c.Command)
+    kinds = DRAWN_KINDS
     featured = kinds[(seed + turn // 2 * len(protocols) + position) % len(kinds)]  # each kind has its turn
     given = [*commands.draw_series(featured), *(commands.draw() for _ in range(dice.below(MAX_COMMANDS)))]
     steps = [*spread(dice, given, DISTURBED_US), *spread(dice, _iter_business(dice, world), DISTURBED_US // 2)]

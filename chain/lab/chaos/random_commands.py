@@ -20,6 +20,8 @@ from chain.simulation import commands as c
 from chain.simulation.faults import check_fault
 from chain.units import COIN, MILLISECOND, SECOND
 
+DRAWN_KINDS: Final = tuple(kind for kind in get_args(c.Command) if kind is not c.SetPayee)
+"""One more kind would give every seed another plan than it has in released versions."""
 _SPANS: Final = ("300ms", "2s", "5s", "15s", "40s")
 _VALUES: Final[dict[str, Sequence[Any]]] = {
     "by": (*_SPANS, "-300ms", "-5s", "-40s"),
@@ -70,8 +72,7 @@ class RandomCommands:
 
     def draw(self) -> c.Command:
         """Return a command. Faults and Byzantine behaviours are likelier than the rest."""
-        everything = get_args(c.Command)
-        kinds = self._dice.choose((everything, everything, get_args(c.AnyFault), get_args(c.AnyFault), _ATTACKS))
+        kinds = self._dice.choose((DRAWN_KINDS, DRAWN_KINDS, get_args(c.AnyFault), get_args(c.AnyFault), _ATTACKS))
         return self.draw_kind(self._dice.choose(kinds))
 
     def draw_series(self, kind: type[c.Command]) -> list[c.Command]:

@@ -8,7 +8,8 @@ import pytest_asyncio
 
 from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
-from chain.simulation.commands import SetHashRate
+from chain.errors import CommandRefused
+from chain.simulation.commands import SetHashRate, SetPayee
 from tests.app.server.test_class_mining import NAMES, race
 from tests.helpers.class_client import SmallClass, open_class
 
@@ -152,3 +153,9 @@ async def test_the_quickest_leave_the_others_their_part_of_the_budget(room: Smal
         game = (await room.do(name, "GET", "/class/me"))["game"]
         assert game["allowance"] == (1 if coins else 6)
         await room.do(name, "POST", "/class/me/strikes", text=f"lag @{game['rivals'][0]} 10s for {game['allowance']}m")
+
+
+async def test_a_class_refuses_mining_into_a_wallet_before_anybody_has_joined(saves, access, monkeypatch) -> None:
+    async with open_class(saves, access, monkeypatch, ()) as room:
+        with pytest.raises(CommandRefused, match="in a class"):
+            await room.host.submit(SetPayee(0, bytes(20)))

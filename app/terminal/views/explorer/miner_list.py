@@ -60,6 +60,8 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
         return 0 if self.race is None else len(self.race.miners)
 
     def show(self, race: Race) -> None:
+        if race.own_miner is not None and (self.race is None or self.race.own_miner != race.own_miner):
+            self.cursor = 0  # so that “Mine now” means the user's miner
         self.race = race
         self.cursor = max(0, min(self.cursor, self.count - 1))
         self.redraw()
@@ -94,14 +96,15 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
             scrolled = f" ↑↓ miners {self._top + 1}–{self._top + len(shown)} of {self.count} "
             canvas.put(canvas.width - len(scrolled) - 1, y, scrolled, "muted")
         for below, winner in enumerate(found, y + 1):
-            _draw_cells(canvas, below, _build_cells(winner), "good", "zeros")
+            _draw_cells(canvas, below, _build_cells(winner), "yours" if winner.is_own else "good", "zeros")
 
     def action_open(self) -> None:
         self.post_message(self.Opened())
 
 
 def _build_cells(row: MinerRow) -> Cells:
-    cells = Cells(clean(row.name), block=row.block, status="★ won" if row.status == "won" else row.status)
+    name = f"{row.name} yours" if row.is_own else row.name
+    cells = Cells(clean(name), block=row.block, status="★ won" if row.status == "won" else row.status)
     if row.header is None:
         return cells
     return cells._replace(nonce=str(int.from_bytes(row.header.nonce)), digits=row.header.hash.hex())
@@ -113,9 +116,10 @@ def _draw_miner(canvas: Canvas, y: int, row: MinerRow, largest_share: float) -> 
         percent = f"{100 * row.share:.0f}" if row.share >= LEAST_SHARE else "<1"
         cells = cells._replace(bar=BLOCK * ceil(BAR_CELLS * row.share / largest_share), share=f"{percent} %")
     if row.status == "won":
-        _draw_cells(canvas, y, cells, "solid-holds")
+        _draw_cells(canvas, y, cells, "solid-yours" if row.is_own else "solid-holds")
         return
-    _draw_cells(canvas, y, cells, "muted" if row.status == "off" else "text")
+    pen = "yours" if row.is_own else "text"
+    _draw_cells(canvas, y, cells, "muted" if row.status == "off" else pen)
     if canvas.width >= BAR_FROM:
         canvas.paint(NAME_CELLS + 2, y, BAR_CELLS, "muted")
 

@@ -12,6 +12,8 @@ from app.terminal.shell.live_strip import LiveStrip
 from app.terminal.shell.panels import Choosing
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.explorer.miner_list import MinerList
+from app.terminal.wallet_dialogs.mining import describe_mining
+from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import link_keys
 from app.views.explorer.mining import Race, describe_turn, explain_row, has_race
@@ -29,6 +31,7 @@ class MiningPage(Choosing, RunScreen):
     MiningPage #mining-note { height: auto; padding: 0 1; }
     """
 
+    app: WalletProgram
     _strip = getters.query_one(LiveStrip)
     _miners = getters.query_one(MinerList)
     _turn = getters.query_one(FieldList)
@@ -62,11 +65,11 @@ class MiningPage(Choosing, RunScreen):
             self._turn.display = not self._is_race
             (self._miners if self._is_race else self._turn).focus()
         if self._is_race:
-            race = Race(world, session.cursor_us)
+            race = Race(world, session.cursor_us, self.app.list_mining_accounts())
             self._miners.show(race)
             if self._miners.border_subtitle != (state := race.describe_state()):
                 self._miners.border_subtitle = Content(state)
-            sentence = race.describe_scale()
+            sentence = f"{describe_mining(self.app)}\n{race.describe_scale()}".lstrip()
         else:
             sentence, fields = describe_turn(world, session.cursor_us)
             self._turn.show(fields)

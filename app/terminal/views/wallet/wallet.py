@@ -39,6 +39,7 @@ from app.terminal.views.wallet.history import ELSEWHERE, NO_PAYMENTS, PaymentHis
 from app.terminal.wallet_dialogs.dialogs import ContactDialog, list_recipients
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import OF_LESSON, need_account
+from app.terminal.wallet_dialogs.mining import describe_income
 from app.terminal.wallet_dialogs.pay import (
     explain_no_replacement,
     pay_later,
@@ -315,6 +316,8 @@ class WalletView(Panels, View):
             is_own=not lending,
             is_sending=self._is_sending,
         )
+        if not (has_form and self._is_folded):  # a small window needs these rows for the form
+            lines += ([(line, "text")] for line in wrap(describe_income(self.app, account.address), cells) if line)
         if lending:
             lines.append([(lending, "muted")])
         elif not has_form:  # which would say so

@@ -83,6 +83,12 @@ def test_a_solved_lesson_says_what_help_it_took(records, help_):
         (lambda save: save.update(commands=save["commands"][1:]), "it does not begin like the lesson"),
         (lambda save: save["scenario"]["network"].update(nodes=7), "it does not begin like the lesson"),
         (lambda save: save["scenario"]["network"].update(nodes=0), "this run is damaged"),
+        (
+            lambda save: save.update(
+                commands=[*save["commands"], save["commands"][-1] | {"command": {"command": "set-payee", "node": 0}}]
+            ),
+            "it mines into a wallet",
+        ),
         (lambda save: save["scenario"].update(name="quiet"), "it is not a saved lesson"),
         (lambda save: save.update(commands=save["commands"][:-1]), "diverged"),
     ],

@@ -54,6 +54,8 @@ EXAMPLES = [
     c.SharePayload(3, b"", b"", b"", ()),
     c.SetAccount(3, STRANGER),
     c.SetNextBlock(3),
+    c.SetPayee(3, STRANGER),
+    c.SetPayee(3),
     c.PublishContract(3, b""),
     c.DropTransactions(),
     c.StartTwin(3, 4),

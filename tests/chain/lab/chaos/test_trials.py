@@ -44,7 +44,7 @@ def test_plans_have_every_protocol_command_and_behaviour() -> None:
     commands = [step.command for plan in plans for step in plan.steps]
     assert {plan.protocol for plan in plans} == set(registry.PROTOCOLS)
     assert {plan.table["consensus"].get("variant") for plan in plans} == {None, "aura", "clique"}
-    assert {type(command) for command in commands} == set(get_args(c.Command))
+    assert {type(command) for command in commands} == set(get_args(c.Command)) - {c.SetPayee}
     behaviours = {command.behaviour for command in commands if isinstance(command, c.TurnByzantine)}
     assert behaviours == set(get_args(c.Behaviour))
 

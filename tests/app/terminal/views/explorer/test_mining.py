@@ -109,10 +109,10 @@ async def test_hashes_only_the_visible_rows(start_still: Any, monkeypatch: pytes
     monkeypatch.setattr(Race, "build_row", lambda race, node: asked.add(node) or build_row(race, node))
     async with start_still((80, 24), seconds=1, run=start(nodes=200)) as (app, pilot):
         app.push_screen(MiningPage())
-        await app.wait_until(lambda: app.show() or "miners 1–6 of 200" in app.get_text())
-        assert len(asked) == 6
+        await app.wait_until(lambda: app.show() or "miners 1–5 of 200" in app.get_text())
+        assert len(asked) == 5
         await pilot.press("pagedown")
-        await app.wait_until(lambda: "miners 6–11 of 200" in app.get_text())
+        await app.wait_until(lambda: "miners 7–11 of 200" in app.get_text())
 
 
 async def test_the_chain_screen_leads_to_the_race_by_its_key_and_by_the_next_block(start_still: Any) -> None:
