@@ -2,7 +2,7 @@
 
 Save files contain this document (app/base/storage/saves.py)::
 
-    format          "chainroom-run", format_version 1
+    format          "chainroom-run", format_version 1; the command ``set-payee`` requires 4
     rules_version   the rules that the run follows, also when it is replayed
     scenario, seed  the input of the run
     end_us, steps   its end: virtual time, and number of kernel events
@@ -29,14 +29,14 @@ from chain import scenario as scenarios
 from chain.consensus.protocol_file import MissingProtocol
 from chain.errors import ChainroomError, InvalidProtocol, InvalidReplay, ReplayDiverged
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
-from chain.simulation.commands import CommandEntry
+from chain.simulation.commands import CommandEntry, SetPayee
 from chain.simulation.history import SHORT_DIGEST_BYTES, History
 from chain.simulation.simulation import Simulation
 from chain.simulation.unlogged_commands import Hints, find_stray, may_have_strays
 from chain.units import NEVER, TimeUs, format_time
 
 FORMAT: Final = "chainroom-run"
-FORMAT_VERSION: Final = 3
+FORMAT_VERSION: Final = 4
 MAX_HIGHLIGHTS: Final = 500
 LINE: Final = "line"
 """Highlight kind that records the number of events at the time a journal line was written."""
@@ -93,8 +93,10 @@ class RunDocument(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 # Recording -------------------------------------------------------------------------------------------------------
 
 
-def get_format_version(bookmarks: Iterable[Bookmark]) -> int:
-    """Return the lowest format version that can hold the bookmarks, so that older releases can open the run."""
+def get_format_version(bookmarks: Iterable[Bookmark], commands: Iterable[CommandEntry] = ()) -> int:
+    """Return the lowest format version that can hold a run, so that older releases open it or say why they can't."""
+    if any(isinstance(entry.command, SetPayee) for entry in commands):
+        return 4
     bookmarks = list(bookmarks)
     if any(bookmark.values for bookmark in bookmarks):
         return 3
@@ -106,7 +108,7 @@ def record(simulation: Simulation, bookmarks: tuple[Bookmark, ...] = ()) -> dict
     assert isinstance(simulation.scenario, scenarios.Scenario)
     document = RunDocument(
         format=FORMAT,
-        format_version=get_format_version(bookmarks),
+        format_version=get_format_version(bookmarks, simulation.log),
         rules_version=simulation.rules_version,
         scenario=scenarios.to_table(simulation.scenario),
         seed=simulation.seed,

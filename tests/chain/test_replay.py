@@ -218,7 +218,7 @@ def test_a_copy_of_a_replay_keeps_the_remaining_commands(document: Document, sim
     ("change", "message"),
     [
         ({"format": "other"}, "not a chainroom run: its format is not 'chainroom-run'"),
-        ({"format_version": 4}, "format version 4; this program reads up to 3"),
+        ({"format_version": 5}, "format version 5; this program reads up to 4"),
         ({"format_version": -1}, "damaged: its format version is -1"),
         ({"rules_version": 1}, f"recorded with rules version 1; this program has versions 2 to {RULES_VERSION}"),
         ({"rules_version": 99}, f"recorded with rules version 99; this program has versions 2 to {RULES_VERSION}"),

@@ -122,7 +122,7 @@ class Journal:
             self._counts = (0, 0, 0)
         commands, rolling, short = self._counts
         line |= {"end_us": run.now_us, "steps": run.world.kernel.steps, "digest": run.compute_digest()}
-        line |= {"format_version": get_format_version(session.bookmarks)}
+        line |= {"format_version": get_format_version(session.bookmarks, run.log)}
         line |= {"bookmarks": list(session.bookmarks), "commands": run.log[commands:]}
         line |= {"rolling": history.rolling[rolling:], "short": history.short_digests[short:].hex()}
         self._state = state

@@ -35,6 +35,7 @@ from app.run.session import Session
 from app.run.tag import NO_LINK, NOTES, SaveLink, put_tag, read_tag
 from chain.errors import ChainroomError
 from chain.replay import Bookmark, get_format_version, read
+from chain.simulation.commands import CommandEntry
 from chain.units import HOUR, MINUTE
 
 _OF_THE_SAVE: Final = (NOTES, RESULT)
@@ -159,7 +160,7 @@ def _change_bookmarks(saves: Saves, link: SaveLink, document: SaveDocument, *, n
         bookmarks = tuple(own for own in read(document).bookmarks if own.time_us <= saved["end_us"] or own in known)
         if bookmarks == known:
             return link
-        changed = saved | _write_bookmarks(bookmarks)
+        changed = saved | _write_bookmarks(bookmarks, read(saved).commands)
         if link.is_automatic:  # this is a new state of its run, which may have a named save
             tag = read_tag(saved)
             tag.revision += 1
@@ -219,13 +220,18 @@ def _record(session: Session) -> SaveDocument:
     """Return the whole run, also of a replay that has not been computed to its end."""
     if session.replay is None:
         session.settle()
-        document = record_session(session) | _write_bookmarks(session.bookmarks.list_until(session.now_us))
+        document = record_session(session) | _write_bookmarks(
+            session.bookmarks.list_until(session.now_us), session.simulation.log
+        )
     else:
         document = msgspec.to_builtins(session.replay.document)
         highlights = tuple(kept for kept in document["highlights"] if kept["kind"] not in (PAUSED, *_OF_THE_SAVE))
-        document |= _write_bookmarks(session.bookmarks) | {"highlights": highlights}
+        document |= _write_bookmarks(session.bookmarks, session.replay.document.commands) | {"highlights": highlights}
     return put_tag(document, replace(session.stamp(), home="", save=NO_LINK))  # the file may be given to others
 
 
-def _write_bookmarks(bookmarks: Sequence[Bookmark]) -> SaveDocument:
-    return {"bookmarks": msgspec.to_builtins(tuple(bookmarks)), "format_version": get_format_version(bookmarks)}
+def _write_bookmarks(bookmarks: Sequence[Bookmark], commands: Sequence[CommandEntry]) -> SaveDocument:
+    return {
+        "bookmarks": msgspec.to_builtins(tuple(bookmarks)),
+        "format_version": get_format_version(bookmarks, commands),
+    }

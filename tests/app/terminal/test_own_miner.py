@@ -60,6 +60,9 @@ async def test_a_newcomer_mines_pays_changes_the_account_and_stops(tmp_path: Pat
         assert app.world.tables.proposers == app.world.setup.proposers
         assert not any(isinstance(entry.command, c.RequestCoins) for entry in player.session.simulation.log)
         await player.advance(0.5)
+        await player.press("ctrl+s", *"won", "enter")
+        await player.until(lambda: app.saves.is_own("won"))
+        assert app.saves.read("won")["format_version"] == 4  # or earlier releases would call it damaged
         player.session.seek(player.session.now_us - SECOND)
         app.show()
         await player.see("Your miner n00 has")
