@@ -43,7 +43,7 @@ async def choose(app: Any, pilot: Any, title: str) -> None:
 
 async def test_reaches_every_command_and_new_ones_join(start_still: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     async with start_still((80, 24)) as (app, pilot):
-        expected = {spec.title for spec in COMMANDS if spec.scope in GLOBAL}
+        expected = {spec.title for spec in COMMANDS if spec.scope in GLOBAL and spec.id != "run.adopt"}  # on visits
         assert expected - set(list_entries(app)) == {"Menu", "Back"}
         for title in expected - {"Menu", "Back"}:
             assert find_entries([build_menu(app)], title)[0].title == title, "texts say to type it"

@@ -113,7 +113,9 @@ class Desk:
         self.folder = folder
         self.dice = random.Random(seed)
         self.expected: dict[str, ModelSave] = {}
-        self.app = SimpleNamespace(saves=saves, futures=[], get_view_name=str, describe_lesson=lambda: None)
+        self.app = SimpleNamespace(
+            saves=saves, futures=[], screen_stack=[], get_view_name=str, describe_lesson=lambda: None
+        )
         self.autosave = Autosave(self.app)
         self.show(begin(), ModelRun(STEP_US))
         self.last = self.run
