@@ -50,7 +50,7 @@ def build_card(
     return [
         [("address " if width < CRAMPED_CELLS else "address   ", "muted"), (address, "accent"), *copying],
         [
-            ("spendable " if is_live else "balance then ", "muted"),
+            ("spendable " if is_live else "spendable then ", "muted"),
             (format_amount(view.balance.spendable, app.ledger, 4), "strong"),
             *paying,
         ],
