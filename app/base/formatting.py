@@ -231,7 +231,7 @@ class OtherUnit(InvalidInput):
 
     def __init__(self, text: str, unit: str) -> None:
         self.unit = unit
-        super().__init__("amount", text, f"in {COIN_SYMBOL}; to send a token, call its contract's transfer")
+        super().__init__("amount", text, f"in {COIN_SYMBOL}; tokens are sent with the Wallet's Send form")
 
 
 def read_amount(text: str, ledger: LedgerParameters) -> Amount:
@@ -239,6 +239,11 @@ def read_amount(text: str, ledger: LedgerParameters) -> Amount:
 
     Raises InvalidInput, also for ambiguous amounts such as 1,000.
     """
+    return parse_amount(normalize_amount(text), ledger.decimals)
+
+
+def normalize_amount(text: str) -> str:
+    """Return an amount with ASCII digits and a point, and without the coin's symbol. Raises like ``read_amount``."""
     text = "".join(str(int(sign)) if sign.isdecimal() else sign for sign in text).translate(_SEPARATORS)
     text = " ".join(text.split())
     if printed := _PRINTED.fullmatch(text):
@@ -251,7 +256,7 @@ def read_amount(text: str, ledger: LedgerParameters) -> Amount:
         raise UnclearAmount(text)
     if "," in text and "." in text:
         raise InvalidInput("amount", text, "a number with one point or comma, before the decimals")
-    return parse_amount(text.replace(",", "."), ledger.decimals)
+    return text.replace(",", ".")
 
 
 MOMENTS: Final = "in 10m, 02:30:00, day 1 08:00, or block 120"

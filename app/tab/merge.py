@@ -262,7 +262,15 @@ class Merge:
         known = [entry._replace(number=0) for entry in schedule.entries]
         for entry in Schedule(other, _refuse).entries:
             if entry._replace(number=0) not in known:
-                schedule.add(entry.chain, entry.sender, entry.payments, entry.fee, entry.at_us, entry.height)
+                schedule.add(
+                    entry.chain,
+                    entry.sender,
+                    entry.payments,
+                    entry.fee,
+                    at_us=entry.at_us,
+                    height=entry.height,
+                    token=entry.token,
+                )
 
     def _add_contracts(self, own: Path, other: Path) -> None:
         incoming = read_database(other, own_contracts.CONTRACTS, _refuse)

@@ -1,6 +1,5 @@
 """Sends the user's scheduled payments when the run comes to their time."""
 
-from app.base.formatting import format_coins
 from app.base.storage.paths import get_home
 from app.terminal.wallet_dialogs.program import WalletProgram
 from chain.errors import ChainroomError
@@ -32,7 +31,7 @@ class DuePayments:
         app.run_shown.due_us = payments.get_next_due_us()
         try:
             while (sent := payments.send_due()) is not None:
-                app.show_notice(f"The scheduled payment of {format_coins(sent.amount, app.ledger, 4)} has been sent.")
+                app.show_notice(f"The scheduled payment of {sent.describe_amount(app.ledger)} has been sent.")
         except NotSent as error:
             app.show_notice(str(error), "error")
         except ChainroomError as error:

@@ -13,7 +13,7 @@ from app.run.address_holders import Holders
 from app.run.blocks.movements import read_token_movement
 from app.run.contracts.approvals import describe_approval
 from app.run.contracts.failures import describe_failure
-from app.run.contracts.tokens import TokenReader
+from app.run.contracts.tokens import Token, TokenReader
 from app.run.payments.effects import Effects, Flow
 from app.run.payments.signing_warnings import Preview, find_acquaintances, find_warnings
 from app.run.payments.token_approvals import NOBODY, read_approval
@@ -43,13 +43,16 @@ def build_preview(
     holders: Holders,
     accounts: Collection[Address] = (),
     coin_unit: str = COIN_SYMBOL,
+    known_tokens: Collection[Token] = (),
 ) -> Preview:
     """Return effects and warnings, as a node sees the chain. ``accounts`` are the other accounts of the user."""
     action = transaction.action
     head = world.view(node, at_us).get_head()
     runs_code = transaction.is_ethereum or not isinstance(action, Transfer)
     gas = transaction.gas_limit if runs_code else None
-    effects = compute_effects(world, head, sender, action, gas=gas, at_us=at_us, coin_unit=coin_unit)
+    effects = compute_effects(
+        world, head, sender, action, gas=gas, at_us=at_us, coin_unit=coin_unit, known_tokens=known_tokens
+    )
     own = {sender, *accounts}
     warnings = find_warnings(action, effects, find_acquaintances(world, own, at_us), own, holders)
     sentences = effects.describe(holders.describe)
@@ -57,7 +60,7 @@ def build_preview(
         sentences = ("You pay only the fee, and receive no coins or tokens.",)
     elif not sentences and action.amount and not effects.failure:
         sentences = ("You pay yourself, so only the fee leaves the account.",)
-    return Preview(sentences, warnings)
+    return Preview(sentences, warnings, effects.gas_used)
 
 
 def compute_effects(
@@ -69,6 +72,7 @@ def compute_effects(
     gas: int | None,
     at_us: int = 0,
     coin_unit: str = COIN_SYMBOL,
+    known_tokens: Collection[Token] = (),
 ) -> Effects:
     """Return what an action would do to its sender after a block. Without ``gas``, no code runs."""
 
@@ -83,7 +87,7 @@ def compute_effects(
         return Effects(paid, keepers=keepers)
     time_us = max(at_us, head.block.header.time_us + 1)
     before = TokenReader(*world.ledger.open_next(head.hash, time_us))
-    after = TokenReader(*world.ledger.open_next(head.hash, time_us))
+    after = TokenReader(*world.ledger.open_next(head.hash, time_us), known_tokens)
     message = _build_message(sender, action, gas)
     if message.target is not None and not before.host.get_code(message.target):
         return Effects(paid)
@@ -94,7 +98,7 @@ def compute_effects(
     if not result.success:
         reason = clean(describe_failure(result, Abi()), 200).rstrip(".")
         what = "payment" if isinstance(action, Transfer) else "call"
-        return Effects(failure=f"The {what} will fail: {reason}.")
+        return Effects(failure=f"The {what} will fail: {reason}.", gas_used=result.gas_used)
     received = _get_balance(after.host, sender) - _get_balance(before.host, sender) + spent
     coins = (Flow(write_coins(abs(received)), is_outgoing=received < 0),) if received else ()
     contracts = [*filter(None, [message.target or result.created]), *(log.address for log in result.logs)]
@@ -103,7 +107,7 @@ def compute_effects(
     permissions = [describe_approval(approval, after) for approval in approvals]
     flows = sorted((*paid, *coins, *tokens), key=lambda flow: not flow.is_outgoing)
     is_answered = bool(result.logs) or any(not flow.is_outgoing for flow in flows)
-    return Effects(tuple(flows), tuple(permissions), keepers=() if is_answered else keepers)
+    return Effects(tuple(flows), tuple(permissions), keepers=() if is_answered else keepers, gas_used=result.gas_used)
 
 
 def _find_paid_contracts(world: World, head: BlockRecord, action: Action) -> tuple[Address, ...]:

@@ -4,23 +4,26 @@ The author of a contract chooses both freely, so they prove nothing; only the ad
 is queried once, with little gas.
 """
 
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from typing import Final, NamedTuple
 
-from app.base.formatting import format_count
+from app.base.formatting import format_count, normalize_amount, plural
 from app.base.text import clean
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from app.run.payments.token_approvals import ENDLESS
+from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Function
 from chain.contracts.evm.host import Context, Host
 from chain.contracts.evm.message import Message
 from chain.contracts.evm.transaction import execute_message
 from chain.contracts.library import load_artifact
 from chain.crypto.keccak import compute_keccak
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, InvalidInput
+from chain.ledger.actions import Action, Call, Transfer
 from chain.simulation.world import World
 from chain.units import Address, Hash, TimeUs, format_amount
 
@@ -30,6 +33,7 @@ MAX_LETTERS: Final = 32
 UNLIMITED: Final = 10**15
 """An allowance of at least this many whole tokens is called unlimited."""
 _NOBODY: Final = Address(bytes(20))
+_TRANSFER: Final = "transfer(address,uint256)"
 _QUESTIONS: Final = ("name", "symbol", "decimals")
 
 
@@ -65,6 +69,25 @@ class Token(NamedTuple):
         """Return an amount in whole tokens, without the unit."""
         return format_amount(amount, None, self.decimal_count)
 
+    def write(self, amount: int) -> str:
+        """Return an amount in whole tokens, with the unit."""
+        return f"{self.format_whole(amount)} {self.unit}"
+
+    def read_amount(self, text: str) -> int:
+        """Return the units in a typed number of whole tokens. Raises ChainroomError."""
+        whole, _, fraction = re.sub("[ _]", "", normalize_amount(text)).partition(".")
+        if not re.fullmatch("[0-9]{1,400}", whole + fraction):
+            raise InvalidInput("amount", text, f"a positive number of {self.unit}")
+        fraction = fraction.rstrip("0")
+        if len(fraction) > self.decimal_count:
+            most = f"only {plural(self.decimal_count, 'decimal')}" if self.decimal_count else "no decimals"
+            raise ChainroomError(f"{self.unit} has {most}.")
+        return int(f"0{whole}{fraction.ljust(self.decimal_count, '0')}")
+
+    def build_transfer(self, transfer: Transfer) -> Call:
+        """Return the call that pays an amount of this token."""
+        return Call(self.address, 0, encode_call(_TRANSFER, transfer.recipient, transfer.amount))
+
     def format(self, amount: int) -> str:
         """Return an amount as wallets show it: ``2.5 GLD (250 units)``."""
         whole = format_amount(amount, None, int(self.decimals))
@@ -77,13 +100,23 @@ def encode_call(signature: str, *arguments: int | bytes) -> bytes:
     return compute_keccak(signature.encode())[:4] + b"".join(words)
 
 
+def read_transfer(action: Action) -> Transfer | None:
+    """Return recipient and units if an action is exactly a call of a token's ``transfer``."""
+    if not isinstance(action, Call) or action.value:
+        return None
+    recipient = Address(action.data[16:36])
+    amount = int.from_bytes(action.data[36:68])
+    return Transfer(recipient, amount) if action.data == encode_call(_TRANSFER, recipient, amount) else None
+
+
 class TokenReader:
     """Queries tokens in one state, which may be a copy that no block has."""
 
-    def __init__(self, host: Host, context: Context) -> None:
+    def __init__(self, host: Host, context: Context, known: Iterable[Token] = ()) -> None:
+        """``known`` tokens keep the names that they have there."""
         self.host = host
         self.context = context
-        self._tokens: dict[Address, Token] = {}
+        self._tokens = {token.address: token for token in known}
 
     def read_token(self, address: Address) -> Token:
         """Return a contract's token data, with empty texts for what it doesn't answer."""
@@ -120,7 +153,11 @@ def list_tokens(world: World, at_us: TimeUs) -> list[Token]:
 
 def get_token(world: World, address: Address, at_us: TimeUs) -> Token | None:
     """Return a contract's token data, or None if it has no code then, or neither name nor symbol."""
-    head = get_canonical(world, at_us)
+    return get_token_after(world, address, get_canonical(world, at_us))
+
+
+def get_token_after(world: World, address: Address, head: BlockRecord) -> Token | None:
+    """Return a contract's token data after a block, which may be on any branch."""
     known = _known(world)
     if not world.ledger.state(head.hash).get_code(address):
         return None
@@ -135,21 +172,20 @@ _holdings = per_world(dict[tuple[Hash, Address], Mapping[Token, int]])
 
 def read_holdings(world: World, owner: Address, at_us: TimeUs) -> Mapping[Token, int]:
     """Return the units that an account has of each token, without those of which it has none."""
-    head = get_canonical(world, at_us)
+    return read_holdings_after(world, owner, get_canonical(world, at_us))
+
+
+def read_holdings_after(world: World, owner: Address, head: BlockRecord) -> Mapping[Token, int]:
+    """Return an account's tokens after a block, which may be on any branch."""
     known = _holdings(world)
     if (head.hash, owner) not in known:
         host, context = world.ledger.open_next(head.hash, head.block.header.time_us + 1)
-        tokens = [token for token in list_tokens(world, at_us) if token.decimals.isdecimal()]
+        contracts = (get_token_after(world, address, head) for address in get_index(world).contracts)
+        tokens = [token for token in contracts if token is not None and token.decimals.isdecimal()]
         amounts = {token: _ask(host, context, token.address, "balanceOf", owner) for token in tokens}
         known.clear()  # only the latest is needed
         known[head.hash, owner] = {token: int(amount) for token, amount in amounts.items() if amount not in ("", "0")}
     return known[head.hash, owner]
-
-
-def list_holdings(world: World, owner: Address, at_us: TimeUs) -> tuple[str, ...]:
-    """Return what an account has of each token, such as ``1 000 GLD``."""
-    holdings = read_holdings(world, owner, at_us)
-    return tuple(f"{token.format_whole(amount)} {token.unit}" for token, amount in holdings.items())
 
 
 def _ask(host: Host, context: Context, address: Address, question: str, *arguments: object) -> str:

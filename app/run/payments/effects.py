@@ -56,6 +56,8 @@ class Effects(NamedTuple):
     """The sentence that says why the call fails; empty if it succeeds."""
     keepers: tuple[Address, ...] = ()
     """The contracts that get a plain payment, and give nothing for it."""
+    gas_used: int | None = None
+    """None if no code has run."""
 
     def describe(self, name: Name) -> tuple[str, ...]:
         """Return a sentence for each effect."""

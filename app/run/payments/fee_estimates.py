@@ -8,9 +8,10 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from chain.ledger.actions import Action
-from chain.ledger.fees import compute_effective_tip, compute_fee_cap
+from chain.ledger.fees import SIGNATURE_GAS, compute_effective_tip, compute_fee_cap
 from chain.ledger.multisig import Policy
 from chain.ledger.transaction import Transaction
 from chain.simulation.world import World
@@ -34,21 +35,34 @@ class FeeChoice(Struct, frozen=True):
     max_fee_per_gas: int
     blocks: int
     """Expected blocks until inclusion, if miners take the highest tips first."""
+    gas_used: int | None = None
+    """What a trial of contract code has used. Without code, the whole limit is used."""
 
     def build_transaction(self, world: World, authority: bytes | Policy, nonce: int, action: Action) -> Transaction:
         """Return an unsigned transaction with this fee."""
         fees = self.gas_limit, self.max_fee_per_gas, self.tip_per_gas
         return Transaction(world.setup.ledger.chain_id, authority, nonce, *fees, action)
 
+    def after_trial(self, gas_used: int | None, authority: bytes | Policy | None) -> "FeeChoice":
+        """Return this fee for code that has used so much gas in a trial, if any has run."""
+        if gas_used is None:
+            return self
+        return replace(self, gas_used=min(self.gas_limit, gas_used + compute_signature_gas(authority)))
+
     @property
     def fee(self) -> int:
         """Fee in the next block, in units."""
-        return self.gas_limit * min(self.max_fee_per_gas, self.base_fee_per_gas + self.tip_per_gas)
+        return (self.gas_used or self.gas_limit) * min(self.max_fee_per_gas, self.base_fee_per_gas + self.tip_per_gas)
 
     @property
     def max_fee(self) -> int:
         """Maximum fee, in units."""
         return self.gas_limit * self.max_fee_per_gas
+
+
+def compute_signature_gas(authority: bytes | Policy | None) -> int:
+    """Return the gas for further signatures, which a trial of code leaves out."""
+    return SIGNATURE_GAS * (authority.threshold - 1) if isinstance(authority, Policy) else 0
 
 
 def compute_fees(

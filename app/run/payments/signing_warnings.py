@@ -41,6 +41,8 @@ class Preview(NamedTuple):
 
     effects: tuple[str, ...]
     warnings: tuple[SigningWarning, ...]
+    gas_used: int | None = None
+    """None if no code has run."""
 
 
 class AddressNames(Protocol):

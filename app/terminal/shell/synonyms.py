@@ -58,7 +58,8 @@ SYNONYMS: Final = {
     "Stale blocks": "orphans, uncles, ommers",
     "Light client": "spv",
     # Acting on the run
-    "Send coins": "send, pay, transfer, payment, make a payment, new transaction, send money, withdraw, spend, give",
+    "Send coins": "send, pay, transfer, payment, make a payment, new transaction, send money, withdraw, spend, give, "
+    "send a token, send tokens, transfer tokens",
     "Mine now": "mine, make a block, new block, next block, create a block, propose, produce a block",
     "Mine into my wallet": "earn, reward, mine, earn coins, start mining, become a miner, mine for myself, payout",
     "Stop mining": "stop earning, end mining",

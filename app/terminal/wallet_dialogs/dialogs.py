@@ -266,7 +266,7 @@ def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlo
     sender = write_account(draft.account, app.ledger)
     rows: list[Row] = [
         ("from", [(clean(draft.account.label, 40), "strong"), (f"  {sender}", "muted")]),
-        *build_review(app, draft.transaction, draft.choice.fee),
+        *build_review(app, draft.transaction, draft.choice.after_trial(preview.gas_used, draft.account.authority).fee),
         ("through", [(f"n{draft.node:02d}", "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
     ]
     if draft.deducted:

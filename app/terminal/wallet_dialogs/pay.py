@@ -30,6 +30,7 @@ from app.terminal.wallet_dialogs.dialogs import (
     Recipient,
     RecipientDialog,
     ReviewDialog,
+    UnlockDialog,
     describe_deduction,
     describe_refusal,
 )
@@ -79,9 +80,15 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
         preview = await run_in_turns(partial(app.contract_lookup.preview, draft.account.address, draft.transaction))
     dialog = ReviewDialog(app, app.payments.renew(draft), title, note, preview)
     answer = await app.push_screen_wait(dialog)
+    if answer is True and app.wallets.is_locked:  # it has locked itself during the review
+        answer = await app.push_screen_wait(UnlockDialog(app.wallets, "Unlock the wallet to sign."))
     if answer == "restore":
         await restore_wallet(app)
-    if not answer or not await unlock(app, "Unlock the wallet to sign."):
+        account = app.wallets.get_account(draft.account.address)
+        if account is None or account.is_watch_only:
+            raise ChainroomError(f"Nothing was sent: the restored wallet has no key of {clean(draft.account.label)}.")
+        return await review_and_send(app, draft._replace(account=account), note, title)
+    if answer is not True:
         return False
     draft = dialog.draft
     if app.payments.renew(draft).transaction.nonce != draft.transaction.nonce:  # unlocking let a scheduled one go
@@ -211,13 +218,14 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
         raise ChainroomError(problem or "Enter recipient and amount in the form first (s).")
     if app.wallets.get_signer(account) is None:
         raise ChainroomError("A payment that needs several signatures can't be scheduled.")
-    payments = request.action.get_payments()
+    payments = request.payment.get_payments()
+    token = request.holding.token if request.holding else None
     fee = request.choice.name
 
     def keep(values: Values) -> Scheduled:
-        return app.payments.schedule(account, payments, fee, values["when"])
+        return app.payments.schedule(account, payments, fee, values["when"], token)
 
-    amount = format_coins(request.action.amount, app.ledger)
+    amount = token.write(request.payment.amount) if token else format_coins(request.payment.amount, app.ledger)
     whom = clean(request.name, 30) or "them"
     lead = (
         f"{amount} to {whom}. The wallet signs and sends it at that time or, if locked, once you unlock it. You can "
@@ -249,7 +257,7 @@ async def list_scheduled(app: WalletProgram) -> None:
     for entry in entries:
         whom = holders.describe(entry.payments[0].recipient) if len(entry.payments) == 1 else str(len(entry.payments))
         when = f"at block {entry.height}" if entry.at_us is None else f"at {format_clock(entry.at_us)[:-4]}"
-        items.append(Choice(str(entry.number), when, f"{format_coins(entry.amount, app.ledger, 4)} to {whom}"))
+        items.append(Choice(str(entry.number), when, f"{entry.describe_amount(app.ledger)} to {whom}"))
     chosen = await app.push_screen_wait(ChoiceDialog("Scheduled payments · enter cancels one", items))
     if chosen is not None and app.wallets.schedule.remove(int(chosen)):
         app.show_notice("The scheduled payment is cancelled.")

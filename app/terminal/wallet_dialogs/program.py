@@ -43,9 +43,6 @@ class ContractLookup(Protocol):
     def name_code(self, action: "Call | Create") -> str:
         """Return the name of the called or created contract; empty if unknown."""
 
-    def list_tokens(self, owner: "Address") -> tuple[str, ...]:
-        """Return what an account has of each token, at the cursor."""
-
     def list_token_payments(self, owner: "Address") -> "list[Payment]":
         """Return the token transfers from and to an account, as the wallet's node sees them, newest first."""
 

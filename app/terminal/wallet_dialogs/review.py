@@ -13,12 +13,14 @@ from app.base.formatting import format_coins, format_count, group_address
 from app.base.models import Tone
 from app.base.text import clean
 from app.run.address_holders import has_ethereum_addresses
+from app.run.contracts.tokens import Token, read_transfer
 from app.run.payments.action_words import describe_action
 from app.run.payments.signing_warnings import Preview
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.widgets import Line, Span
 from chain.ledger.actions import Call, Create
+from chain.ledger.multisig import get_address
 from chain.ledger.transaction import Transaction
 from chain.units import Address
 from chain.wallet.address import encode_ethereum_address
@@ -54,7 +56,15 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
         if is_many:
             rows.append(("", [(format_coins(payment.amount, ledger), "strong")]))
         rows += _build_row("memo", payment.memo or "none", "text" if payment.memo else "muted")
-    if isinstance(action, Call | Create):
+    amount = format_coins(action.amount, ledger)
+    amount_label = "amount" if payments else "coins"
+    if (transfer := read_transfer(action)) and (token := _find_held_token(app, transaction)):
+        rows += name("to", transfer.recipient)
+        rows.append(("token", [(token.name or token.unit, "text"), ("  you call its transfer", "muted")]))
+        rows += _build_row("", holders.write(token.address))
+        amount = token.format(transfer.amount)
+        amount_label = "amount"
+    elif isinstance(action, Call | Create):
         for label, value, _ in app.contract_lookup.describe_call(action):
             rows += _build_row(label, value)
     elif not payments:
@@ -66,13 +76,18 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
         fee = [(f"about {format_coins(usual_fee, ledger, 9)}", "text"), (f", at most {highest}", "muted")]
     if not payments:
         fee.append((f"  {format_count(transaction.gas_limit)} gas", "muted"))
-    amount = format_coins(action.amount, ledger)
     return [
         *rows,
-        ("amount" if payments else "coins", [(amount, "strong"), ("  in total" if is_many else "", "muted")]),
+        (amount_label, [(amount, "strong"), ("  in total" if is_many else "", "muted")]),
         ("fee", fee),
         ("nonce", [(str(transaction.nonce), "text"), ("  numbers your payments in order", "muted")]),
     ]
+
+
+def _find_held_token(app: WalletProgram, transaction: Transaction) -> Token | None:
+    """Return the called token as the wallet names it, if the sender has any of it."""
+    tokens = (holding.token for holding in app.payments.list_holdings(get_address(transaction.authority)))
+    return next((token for token in tokens if token.address == transaction.action.recipient), None)
 
 
 def build_preview_lines(preview: Preview, dialog_cells: int) -> list[Line]:

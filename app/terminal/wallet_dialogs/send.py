@@ -1,14 +1,17 @@
 """The send form, with a preview of the balance and errors shown while typing.
 
 It produces a ``PaymentRequest``; the wallet view builds the draft, asks for the password and submits it. ``to`` accepts
-an address, a payment link, or the name of a contact, an account or a simulated user.
+an address, a payment link, or the name of a contact, an account or a simulated user. ``amount`` is in coins, unless
+it ends with the unit of one of the account's tokens.
 """
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from difflib import get_close_matches
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
 from textual import events, getters, on
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
@@ -17,8 +20,8 @@ from textual.message import Message
 from textual.suggester import SuggestFromList
 from textual.widgets import Button, Input, Label, Static
 
-from app.base.commands import name_key
 from app.base.formatting import OtherUnit, format_amount, format_coins, read_amount
+from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, wrap
 from app.run.address_holders import fold_name, write_address, write_short_address
@@ -27,6 +30,7 @@ from app.run.faults.healing import can_heal
 from app.run.payments.fee_estimates import FeeChoice
 from app.run.payments.outlook import Outlook
 from app.run.payments.transaction_words import describe_reason
+from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TAB_BINDINGS
 from app.terminal.wallet_dialogs.dialogs import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -34,13 +38,16 @@ from app.terminal.wallet_dialogs.widgets import HEAL_KEY, FeePicker, Line, Lines
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.views.wallet.balances import Balance
+from app.views.wallet.holdings import MAX, Holding, iter_splits, read_unit
+from app.views.wallet.payment_history import format_fee
 from chain.errors import ChainroomError
-from chain.ledger.actions import Action, Transfer, check_memo
+from chain.ledger.actions import Action, Batch, Transfer, check_memo
 from chain.units import COIN_SYMBOL, Address
 from chain.wallet.address import decode_address, is_address
 from chain.wallet.payment_link import is_link, parse_link
 
-MAX: Final = "max"
+COINS_HINT: Final = "coins, or max"
+NOT_POSITIVE: Final = "Enter an amount greater than zero."
 MAX_OUTAGE_ROWS: Final = 4
 HEAL_CELLS: Final = 12
 """Width of the button beside the reason why a payment would wait."""
@@ -49,12 +56,21 @@ HEAL_CELLS: Final = 12
 class PaymentRequest(NamedTuple):
     """A payment entered by the user."""
 
-    action: Action
+    payment: Transfer | Batch
     name: str
     """Recipient's name, empty if unknown; for a batch, the number of recipients."""
     choice: FeeChoice
     is_max: bool = False
     """Whether the amount is whatever the fee leaves of the balance."""
+    holding: Holding | None = None
+    """The token that the payment's amount counts; None for coins."""
+
+    @property
+    def action(self) -> Action:
+        """What is signed."""
+        if self.holding is not None and isinstance(self.payment, Transfer):
+            return self.holding.token.build_transfer(self.payment)
+        return self.payment
 
 
 class RecipientInput(PlainInput):
@@ -87,7 +103,7 @@ class SendForm(Vertical):
     SendForm #send-name, SendForm #send-wait { margin-left: 2; }
     SendForm FeePicker { height: 1; width: 46; max-width: 66%; }
     SendForm .second { width: 6; margin-left: 2; }
-    SendForm #send-outage { display: none; }
+    SendForm #send-outage, SendForm #send-unit { display: none; }
     SendForm #send-why { width: 1fr; color: $warning; }
     SendForm #send-last { height: 2; }
     SendForm #send-problem { width: 1fr; height: 2; color: $error; }
@@ -112,6 +128,9 @@ class SendForm(Vertical):
     recipients: tuple[Recipient, ...] = ()
     _offered: Sequence[str] = ()
     balance: Balance | None = None
+    holdings: tuple[Holding, ...] = ()
+    _coin_fees: tuple[FeeChoice, ...] = ()
+    _account: WalletAccount | None = None
     outlook = Outlook()
     sender = ""
     sender_address: Address | None = None
@@ -128,7 +147,8 @@ class SendForm(Vertical):
             yield Lines(id="send-name")
         with Horizontal():
             yield Label("amount")
-            yield PlainInput(placeholder="coins, or max", id="send-amount", compact=True)
+            yield PlainInput(placeholder=COINS_HINT, id="send-amount", compact=True)
+            yield Button("▾", id="send-unit", compact=True, tooltip="Select coins or a token (down)")
             yield Button("max", id="send-max", compact=True, tooltip="Everything you can send after fees")
             yield Label("memo", classes="second")
             yield PlainInput(placeholder="public", id="send-memo", compact=True, max_length=256, select_on_focus=False)
@@ -150,7 +170,7 @@ class SendForm(Vertical):
 
     def on_mount(self) -> None:
         """Let tab skip the buttons that have a keyboard equivalent, such as ↓, or typing ``max``."""
-        for name in ("#send-pick", "#send-max", "#send-heal"):
+        for name in ("#send-pick", "#send-unit", "#send-max", "#send-heal"):
             self.query_one(name).can_focus = False
 
     @property
@@ -189,21 +209,35 @@ class SendForm(Vertical):
             self.query_one("#send-why", Static).update(self.describe_outage())
             self.query_one("#send-heal").display = can_heal(self.app.run_shown)
 
-    def show(self, sender: WalletAccount, balance: Balance, choices: tuple[FeeChoice, ...], hindrance: str) -> None:
+    def show(
+        self,
+        sender: WalletAccount,
+        balance: Balance,
+        holdings: tuple[Holding, ...],
+        choices: tuple[FeeChoice, ...],
+        hindrance: str,
+    ) -> None:
         """Update the form for an account's current state."""
         self.sender = clean(sender.label, 16)
         self.sender_address = sender.address
         self.balance = balance
         self.hindrance = hindrance
-        self.fees.show(choices)
+        self._account = sender
+        self._coin_fees = choices
+        if holdings != self.holdings:
+            self.holdings = holdings
+            self.query_one("#send-unit").display = bool(holdings)
+            self.amount_field.placeholder = f"5, or 5 {holdings[0].token.unit}" if holdings else COINS_HINT
         self.refresh_lines()
 
     def refresh_lines(self) -> None:
         """Update recipient, expected wait, resulting balances and errors."""
-        choice = self.fees.choice
-        if choice is None or self.balance is None:
+        if not self._coin_fees:
             return
         request, problem = self.read()
+        gas = request.choice if request else self._coin_fees[0]  # a token's transfer needs more than a payment
+        self.fees.show(tuple(replace(fee, gas_limit=gas.gas_limit, gas_used=gas.gas_used) for fee in self._coin_fees))
+        choice = self.fees.choices[self.fees.cursor]
         self.query_one("#send-name", Lines).show([self._describe_recipient()])
         wait = self.query_one("#send-wait", Lines)
         is_short = len(self.outlook.describe_wait(choice.blocks)) > wait.size.width
@@ -238,16 +272,25 @@ class SendForm(Vertical):
         ledger = self.app.ledger
         assert balance is not None
         if request is None:
-            return [("" if self.hindrance else f"{format_coins(balance.spendable, ledger, 4)} can be spent", "muted")]
-        paid = 0 if request.action.recipient == self.sender_address else request.action.amount
-        left = balance.confirmed - balance.outgoing + balance.incoming - paid - choice.fee
+            tokens = ", or a token (↓ in amount)" if self.holdings else ""
+            spendable = f"{format_coins(balance.spendable, ledger, 4)} can be spent{tokens}"
+            return [("" if self.hindrance else spendable, "muted")]
+        paid = 0 if request.payment.recipient == self.sender_address else request.payment.amount
+        fee = format_fee(choice.fee, ledger)
+        if holding := request.holding:
+            left = holding.spendable - paid
+            kept, given = (holding.token.write(amount) for amount in (left, paid))
+            fee = f"{fee} {COIN_SYMBOL}"
+        else:
+            left = balance.confirmed - balance.outgoing + balance.incoming - paid - choice.fee
+            kept, given = (format_amount(amount, ledger, 4) for amount in (left, paid))
         them = clean(request.name, 16) or "them"
-        gain: Line = [(f"   {them} ", "muted"), (f"+{format_amount(paid, ledger, 4)}", "good")]
+        gain: Line = [(f"   {them} ", "muted"), (f"+{given}", "good")]
         return [
             (f"{self.sender} ", "muted"),
-            (format_amount(left, ledger, 4), "strong" if left >= 0 else "bad"),
+            (kept, "strong" if left >= 0 else "bad"),
             *(gain if paid else ()),
-            (f"   fee {format_amount(choice.fee, ledger, 4)}", "muted"),
+            (f"   fee {fee}", "muted"),
         ]
 
     # What is typed ---------------------------------------------------------------------------------------------------
@@ -260,25 +303,57 @@ class SendForm(Vertical):
     def read(self) -> tuple[PaymentRequest | None, str]:
         """Return the entered payment or None, and what is wrong. An empty form is not an error."""
         to = self.to_field.value.strip()
-        amount_text = self.amount_field.value
-        is_max = amount_text.strip().lower() == MAX
-        choice = self.fees.choice
-        if choice is None or self.balance is None or not to:
+        if not self._coin_fees or not to:
             return None, ""
         try:
             recipient, name = self.read_recipient(to)
             check_memo(self.memo)
             self.app.wallets.check_public(self.memo)
-            if not amount_text.strip():
+            if not self.amount_field.value.strip():
                 return None, ""
-            amount = self.balance.spendable - choice.max_fee if is_max else read_amount(amount_text, self.app.ledger)
+            number, holding = read_unit(self.amount_field.value, self.holdings)
+            if holding is None:
+                return self._read_coins(recipient, name, number)
+            return self._read_tokens(recipient, name, number, holding), ""
         except OtherUnit as error:
-            way = f"press esc, then {name_key('go.contracts')}, and call the token's transfer"
-            return None, f"✖ This form pays {COIN_SYMBOL}. For {error.unit}, {way}."
+            way = " Press ↓ in the amount for a list." if self.holdings else ""
+            return None, f"✖ This account has no {error.unit}.{way}"
         except ChainroomError as error:
             return None, f"✖ {explain_mistake(error, 24)}"
+
+    def _read_tokens(self, recipient: Address, name: str, number: str, holding: Holding) -> PaymentRequest:
+        """Return a payment of tokens. Raises ChainroomError if it would fail, since that would still cost its fee."""
+        assert self._account is not None
+        assert self.balance is not None
+        if not holding.spendable:
+            raise ChainroomError(f"All your {holding.token.unit} are in pending transfers.")
+        if not number:
+            raise ChainroomError(f"Enter a number or {MAX} before {holding.token.unit}.")
+        amount = holding.spendable if number.lower() == MAX else holding.token.read_amount(number)
         if amount < 1:
-            return None, "✖ Nothing is left after the fee." if is_max else "✖ Enter an amount greater than zero."
+            raise ChainroomError(NOT_POSITIVE)
+        if self.memo.strip():
+            raise ChainroomError("A token's transfer can't carry a memo, so leave that empty.")
+        transfer = Transfer(recipient, amount)
+        choice = self.app.payments.price_token_transfer(
+            self._account, holding, transfer, self._coin_fees[self.fees.cursor]
+        )
+        if choice.max_fee > self.balance.spendable + self.balance.incoming:
+            needed = f"{format_fee(choice.max_fee, self.app.ledger)} {COIN_SYMBOL}"
+            has = format_coins(self.balance.spendable, self.app.ledger, 4)
+            raise ChainroomError(f"The fee is paid in coins: up to {needed}, and you can spend {has}.")
+        if choice.max_fee > self.balance.spendable:
+            raise ChainroomError("Not yet: your coins for the fee are still on their way.")
+        return PaymentRequest(transfer, name, choice, holding=holding)
+
+    def _read_coins(self, recipient: Address, name: str, number: str) -> tuple[PaymentRequest, str]:
+        """Return a payment of coins, and why the balance doesn't cover it. Raises ChainroomError."""
+        assert self.balance is not None
+        choice = self._coin_fees[self.fees.cursor]
+        is_max = number == MAX
+        amount = self.balance.spendable - choice.max_fee if is_max else read_amount(number, self.app.ledger)
+        if amount < 1:
+            raise ChainroomError("Nothing is left after the fee." if is_max else NOT_POSITIVE)
         amounts = self.balance.spendable, amount + choice.max_fee
         has, needed = (format_amount(amount, self.app.ledger, 4) for amount in amounts)
         what = f"✖ This costs up to {needed}. You can spend {has}." if amounts[0] < amounts[1] else ""
@@ -294,6 +369,8 @@ class SendForm(Vertical):
         if is_link(text):  # typed: enter or tab fills in the rest
             recipient = parse_link(text, self.app.ledger.decimals).recipient
             return recipient, self.get_name(recipient)
+        if self._is_sender(text):
+            raise ChainroomError(f"{self.sender} is the account that pays. To pay it, select another one first.")
         if not is_address(text):
             names = {recipient.name.casefold(): recipient.name for recipient in self.recipients}
             near = [names[name] for name in names if fold_name(name).startswith(fold_name(text))]
@@ -305,6 +382,9 @@ class SendForm(Vertical):
             raise ChainroomError(f"There is no recipient '{clean(text, 20)}'. {hint}")
         address = decode_address(text)
         return address, self.get_name(address)
+
+    def _is_sender(self, name: str) -> bool:
+        return self._account is not None and fold_name(name) == fold_name(self._account.label)
 
     def get_name(self, address: Address) -> str:
         """Return the name of an address, or an empty string."""
@@ -366,7 +446,7 @@ class SendForm(Vertical):
     def _complete_name(self) -> None:
         """Complete the beginning of a name, as the field suggests, unless it fits several."""
         text = fold_name(self.to_field.value)
-        if text and self.find(self.to_field.value) is None:
+        if text and self.find(self.to_field.value) is None and not self._is_sender(text):
             names = [name for name in self._offered if fold_name(name).startswith(text)]
             names = [name for name in names if fold_name(name) == text] or names
             if len(names) == 1:
@@ -401,12 +481,47 @@ class SendForm(Vertical):
     @on(Button.Pressed, "#send-max")
     def take_all(self) -> None:
         """Ask for the largest amount that can be sent. It stays a word, since the fee and the balance change."""
-        self.amount_field.value = MAX
+        self.amount_field.value = f"{MAX} {self._split_amount()[1]}".strip()
+
+    def _split_amount(self) -> tuple[str, str]:
+        """Return the number and the unit in the amount's field, whether or not they are valid."""
+        with suppress(ChainroomError):
+            number, holding = read_unit(self.amount_field.value, self.holdings)
+            if holding is not None:
+                return number, holding.token.unit
+        number, unit = next(iter_splits(self.amount_field.value))
+        return number, unit if self.holdings else ""
+
+    @on(Button.Pressed, "#send-unit")
+    def pick_unit(self) -> None:
+        """Offer the coin and the tokens, whose symbols may be hard to type or to tell apart."""
+        assert self.balance is not None
+        ledger = self.app.ledger
+        choices = [Choice(COIN_SYMBOL, format_coins(self.balance.spendable, ledger, 4), "the network's coin")]
+        for holding in self.holdings:
+            token = holding.token
+            note = f"token {write_short_address(token.address, ledger)}  {token.name}"
+            choices.append(Choice(token.unit, token.write(holding.spendable), note))
+
+        def take(unit: str | None) -> None:
+            if unit is not None:
+                number = self._split_amount()[0]
+                self.amount_field.value = number if unit == COIN_SYMBOL else f"{number} {unit}"
+                self.amount_field.focus()
+                self.call_after_refresh(place_cursor, len(number))
+
+        def place_cursor(position: int) -> None:  # the focus selects everything, and typing would replace the unit
+            self.amount_field.cursor_position = position
+
+        self.app.push_screen(ChoiceDialog("Select what to send", choices), take)
 
     def on_key(self, event: events.Key) -> None:
         if event.key == "down" and self.to_field.has_focus:
             event.stop()
             self.pick()
+        elif event.key == "down" and self.amount_field.has_focus and self.holdings:
+            event.stop()
+            self.pick_unit()
         elif event.key == "up" and not self.to_field.has_focus:
             event.stop()
             self.screen.focus_previous()

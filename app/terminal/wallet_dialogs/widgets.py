@@ -6,13 +6,13 @@ from typing import Any, Final
 from textual.message import Message
 from textual.reactive import reactive
 
-from app.base.formatting import format_amount
 from app.base.models import Tone
 from app.base.text import clean, cut
 from app.run.payments.fee_estimates import FeeChoice
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
 from app.terminal.widgets.keys import Offer, bind
+from app.views.wallet.payment_history import format_fee
 
 Span = tuple[str, Tone]
 """A text and its tone."""
@@ -89,7 +89,7 @@ class FeePicker(LinesWidget, CanvasWidget, can_focus=True):
             pen = "muted"
             if is_chosen:
                 pen = "cursor" if self.has_focus else "strong"
-            amount = f" {format_amount(choice.fee, self.app.ledger, 4)}" if is_chosen or canvas.width > 40 else ""
+            amount = f" {format_fee(choice.fee, self.app.ledger)}" if is_chosen or canvas.width > 40 else ""
             mark = "●" if is_chosen else "○"
             x = canvas.put(x, 0, f"{mark} {choice.name}{amount}", pen, index) + 2
 

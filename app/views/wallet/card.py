@@ -8,13 +8,13 @@ from app.base.formatting import format_coins, name_node
 from app.base.models import NamedValue
 from app.base.storage.accounts import WalletAccount
 from app.figures.wallet import Asset
-from app.run.contracts.tokens import read_holdings
 from app.run.payments.payment import format_signed
 from app.views.wallet.balances import Balance
+from app.views.wallet.holdings import Holding
 from app.views.wallet.payment_history import describe_keys, round_up
 from chain import units
 from chain.simulation.world import World
-from chain.units import COIN_SYMBOL, Address, NodeId, TimeUs
+from chain.units import COIN_SYMBOL, NodeId
 
 SHOWN_DECIMALS: Final = 4
 
@@ -25,7 +25,7 @@ def build_asset(name: str, unit: str, amount: int, decimals: int, *, shown_decim
     return Asset(f"asset {name}", unit, "plain", whole, fraction=point + fraction, change=change)
 
 
-def list_assets(world: World, address: Address, balance: Balance, at_us: TimeUs) -> tuple[Asset, ...]:
+def list_assets(world: World, balance: Balance, holdings: Sequence[Holding]) -> tuple[Asset, ...]:
     """Return an account's coins, with what is on its way, and then its tokens."""
     ledger = world.setup.ledger
     under_way = balance.incoming + balance.returning - round_up(balance.held, ledger)
@@ -33,18 +33,24 @@ def list_assets(world: World, address: Address, balance: Balance, at_us: TimeUs)
     coins = build_asset(
         "coins", COIN_SYMBOL, balance.confirmed, ledger.decimals, shown_decimals=SHOWN_DECIMALS, change=change
     )
-    tokens = (
-        build_asset(token.address.hex(), token.unit, amount, token.decimal_count, shown_decimals=token.decimal_count)
-        for token, amount in read_holdings(world, address, at_us).items()
+    return coins, *map(_build_token_asset, holdings)
+
+
+def _build_token_asset(holding: Holding) -> Asset:
+    token = holding.token
+    decimals = token.decimal_count
+    change = f"−{token.format_whole(holding.outgoing)} on its way" if holding.outgoing else ""
+    return build_asset(
+        token.address.hex(), token.unit, holding.amount, decimals, shown_decimals=decimals, change=change
     )
-    return coins, *tokens
 
 
 def list_numbers(
-    world: World, node: NodeId, account: WalletAccount, balance: Balance, tokens: Sequence[str]
+    world: World, node: NodeId, account: WalletAccount, balance: Balance, holdings: Sequence[Holding]
 ) -> tuple[NamedValue, ...]:
     """Return what the figure leaves out, with all decimals."""
     ledger = world.setup.ledger
+    tokens = (holding.token.write(holding.amount) for holding in holdings)
     return (
         NamedValue("balance", "balance", format_coins(balance.confirmed, ledger), "strong"),
         NamedValue("held", "pending out", format_coins(balance.held, ledger), note="at most"),

@@ -25,6 +25,7 @@ from app.run.payments.transaction_view import State, TransactionView
 from app.run.payments.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
 from app.run.protocols.finality import Promise
 from app.views.wallet.balances import AccountView
+from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN_SYMBOL, Address
 from chain.wallet.address import encode_address, encode_ethereum_address
@@ -57,6 +58,11 @@ def round_up(amount: int, ledger: LedgerParameters) -> int:
     """Round what is paid up to four decimals, because balances are rounded down: so the numbers add up."""
     step: int = 10 ** (ledger.decimals - 4)
     return -(-amount // step) * step
+
+
+def format_fee(fee: int, ledger: LedgerParameters) -> str:
+    """Return a fee rounded up, unless it is so small that all fees would then read the same."""
+    return format_amount(fee if fee < round_up(1, ledger) else round_up(fee, ledger), ledger, 4)
 
 
 def _describe_kind(account: WalletAccount) -> str:
@@ -115,7 +121,8 @@ def build_entry(
     state: PartState = "pending" if view.is_waiting or view.obstacle else "plain"
     if view.ending is not None:
         state = "broken" if tone == "bad" else "faded"
-    fee = f"fee {format_amount(round_up(payment.own_fee, holders.ledger), holders.ledger, 4)}   "
+    is_bound = view.block is None and isinstance(payment.action, Call | Create)  # code may use less than its limit
+    fee = f"fee {'up to ' if is_bound else ''}{format_fee(payment.own_fee, holders.ledger)}   "
     when = format_clock(payment.time_us).split(".")[0]
     aside = fee + when if payment.own_fee else when
     return Entry(

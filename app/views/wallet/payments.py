@@ -15,9 +15,11 @@ from app.base.commands import name_key, name_keys
 from app.base.formatting import format_coins, parse_moment, to_sentence
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import WalletLocked
+from app.base.text import clean
 from app.run.advice import get_advice
 from app.run.blocks.heads import get_node_head
-from app.run.payments.fee_estimates import FeeChoice, compute_fees
+from app.run.contracts.tokens import Token
+from app.run.payments.fee_estimates import FeeChoice, compute_fees, compute_signature_gas
 from app.run.payments.outlook import Outlook, compute_outlook
 from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.payments.refusals import describe_shortfall
@@ -25,13 +27,15 @@ from app.run.payments.signing import SPARE_PERCENT, open_state, sign, sign_actio
 from app.run.payments.transaction_view import TransactionViews
 from app.run.session import PAST, Session
 from app.views.wallet.balances import MAX_SHOWN, AccountView, compute_account
+from app.views.wallet.holdings import Holding, list_holdings
 from app.views.wallet.scheduled_payments import Scheduled
 from app.views.wallet.wallet import Wallets
+from chain.contracts.abi import Abi
 from chain.contracts.evm.gas import MAX_TRANSACTION_GAS
-from chain.contracts.evm.message import Message
+from chain.contracts.evm.message import Message, Result
 from chain.contracts.gas_estimate import estimate_gas
 from chain.errors import ChainroomError, InvalidInput, InvalidTransaction
-from chain.ledger.actions import Action, Batch, Transfer
+from chain.ledger.actions import Action, Batch, Call, Transfer
 from chain.ledger.fees import compute_intrinsic_gas, compute_replacement_fee
 from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction, Transaction, check_form, encode_transaction
@@ -42,6 +46,8 @@ from chain.simulation.world import World
 from chain.units import Address, Hash, NodeId, TimeUs
 
 CANCEL_MEMO: Final = "cancelled"
+MAX_TOKEN_GAS: Final = 2_000_000
+"""A token's transfer is tried while the user types, so one that never ends must be stopped soon."""
 
 
 class NotSent(ChainroomError):
@@ -74,6 +80,7 @@ class Payments:
         self.session = session
         self.wallets = wallets
         self._node = None if node is None else NodeId(node)
+        self._trials: dict[tuple[Hash, Address, Call], tuple[int, Result]] = {}
 
     @property
     def world(self) -> World:
@@ -95,6 +102,10 @@ class Payments:
         """Return an address's balance and newest payments as the wallet's node sees them."""
         return compute_account(self.world, self.node, self.session.cursor_us, address, most)
 
+    def list_holdings(self, address: Address) -> tuple[Holding, ...]:
+        """Return an address's tokens as the wallet's node sees them."""
+        return list_holdings(TransactionViews(self.world, self.session.cursor_us, self.node), address)
+
     def compute_outlook(self) -> Outlook:
         """Return what a payment that is sent now can expect of the network."""
         return compute_outlook(self.world, self.node, self.session.cursor_us)
@@ -112,6 +123,36 @@ class Payments:
         """
         gas = gas_limit or self._compute_gas(account, action)
         return compute_fees(self.world, self.node, at_us=self.session.cursor_us, gas_limit=gas, tips=tips)
+
+    def price_token_transfer(
+        self, account: WalletAccount, holding: Holding, transfer: Transfer, fee: FeeChoice
+    ) -> FeeChoice:
+        """Return a fee with the gas that a transfer of tokens needs. Raises ChainroomError if it would fail."""
+        token = holding.token
+        if transfer.amount > holding.spendable:
+            pending = ", after your pending transfers" if holding.outgoing else ""
+            raise ChainroomError(f"You have only {token.write(holding.spendable)}{pending}.")
+        gas, result = self._try_call(account.address, token.build_transfer(transfer))
+        if not result.success:
+            from app.run.contracts.failures import describe_failure  # slow import
+
+            reason = clean(describe_failure(result, Abi()), 60).rstrip(".")
+            raise ChainroomError(f"{token.unit} refuses this transfer: {reason}.")
+        if result.output == bytes(32):  # ERC-20 lets a token answer false instead of failing
+            raise ChainroomError(f"{token.unit} refuses this transfer.")
+        gas += gas * SPARE_PERCENT // 100 + compute_signature_gas(account.authority)
+        limit = min(gas, self.world.setup.ledger.gas_limit)
+        return replace(fee, gas_limit=limit).after_trial(result.gas_used, account.authority)
+
+    def _try_call(self, sender: Address, call: Call) -> tuple[int, Result]:
+        """Return the gas that a call needs, and its result. The form asks in every frame, so the latest is kept."""
+        at_us = self.session.cursor_us
+        key = self.world.view(self.node, at_us).get_head().hash, sender, call
+        if key not in self._trials:
+            host, context = open_state(self.session.simulation, self.node, at_us)
+            message = Message(sender, call.contract, min(context.gas_limit, MAX_TOKEN_GAS), 0, call.data)
+            self._trials = {key: estimate_gas(host, context, message)}
+        return self._trials[key]
 
     def _compute_gas(self, account: WalletAccount, action: Action) -> int:
         """Return the gas that an action needs. A payment from an Ethereum account also runs the recipient's code."""
@@ -304,7 +345,9 @@ class Payments:
         """The hash of the genesis block, which is all that a payment of 0.6.0 or earlier knows about its run."""
         return self.world.tree.records[0].hash.hex()
 
-    def schedule(self, account: WalletAccount, payments: tuple[Transfer, ...], fee: str, moment: str) -> Scheduled:
+    def schedule(
+        self, account: WalletAccount, payments: tuple[Transfer, ...], fee: str, moment: str, token: Token | None = None
+    ) -> Scheduled:
         """Schedule a payment for a time or height as typed. Raises InvalidInput, InvalidTransaction, StorageError."""
         if self.wallets.get_signer(account) is None:
             raise InvalidInput("account", account.label, "one that needs a single signature")
@@ -312,10 +355,11 @@ class Payments:
         if at_us is not None and at_us <= self.session.now_us:
             raise InvalidInput("moment", moment, "in the future")
         for payment in payments:
-            self.wallets.check_action(payment)
-            payment.check(self.world.setup.ledger)
+            action = payment if token is None else token.build_transfer(payment)
+            self.wallets.check_action(action)
+            action.check(self.world.setup.ledger)
         name = secrets.token_hex(8)
-        entry = self.wallets.schedule.add(name, account.address, payments, fee, at_us, height)
+        entry = self.wallets.schedule.add(name, account.address, payments, fee, at_us, height, token=token)
         self.session.scheduled += (name,)
         return entry
 
@@ -351,15 +395,21 @@ class Payments:
         try:
             self._send_scheduled(entry)
         except ChainroomError as error:
-            amount = format_coins(entry.amount, self.world.setup.ledger, 4)
+            amount = entry.describe_amount(self.world.setup.ledger)
             raise NotSent(f"The scheduled payment of {amount} failed and was removed: {error}") from error
         return entry
 
     def _send_scheduled(self, entry: Scheduled) -> None:
         account = self.wallets.get_account(entry.sender)
         assert account is not None, "only the wallet's own accounts are listed"
-        action = build_action(entry.payments)
+        token = entry.token
+        action = build_action(entry.payments) if token is None else token.build_transfer(entry.payments[0])
         choice = next(fee for fee in self.get_fees(account, action) if fee.name == entry.fee)
+        if token is not None:
+            held = {holding.token.address: holding for holding in self.list_holdings(account.address)}
+            if token.address not in held:
+                raise ChainroomError(f"You have no {token.unit}.")
+            choice = self.price_token_transfer(account, held[token.address], entry.payments[0], choice)
         self.submit(self.sign(self.prepare(account, action, choice)))
 
 

@@ -20,4 +20,5 @@ def preview_in_wallet(payments: Payments, sender: Address, transaction: Transact
         sender=sender,
         holders=Holders(world, wallets.get_labels()),
         accounts=[account.address for account in wallets.get_all() if not account.is_watch_only],
+        known_tokens=[holding.token for holding in payments.list_holdings(sender)],
     )

@@ -12,9 +12,12 @@ from typing import Any, Final, NamedTuple
 
 from tinydb.table import Document
 
+from app.base.formatting import format_coins
 from app.base.storage.database import FileKind, Notice, change_database, log_notice, read_entries
+from app.run.contracts.tokens import Token
 from chain.errors import InvalidInput
 from chain.ledger.actions import Transfer
+from chain.ledger.parameters import LedgerParameters
 from chain.units import Address
 from chain.wallet.address import decode_address, encode_address
 
@@ -40,10 +43,16 @@ class Scheduled(NamedTuple):
     """Virtual time at which it is due; None if it waits for a block."""
     height: int | None
     """Block height of the wallet's node at which it is due; None if it waits for a time."""
+    token: Token | None = None
+    """What its one payment counts, if not coins."""
 
     @property
     def amount(self) -> int:
         return sum(payment.amount for payment in self.payments)
+
+    def describe_amount(self, ledger: LedgerParameters) -> str:
+        """Return the amount with its unit."""
+        return format_coins(self.amount, ledger, 4) if self.token is None else self.token.write(self.amount)
 
     def is_due(self, now_us: int, height: int) -> bool:
         return (self.at_us is not None and now_us >= self.at_us) or (self.height is not None and height >= self.height)
@@ -90,6 +99,8 @@ class Schedule:
         fee: str,
         at_us: int | None,
         height: int | None,
+        *,
+        token: Token | None = None,
     ) -> Scheduled:
         """Schedule a payment. Raises InvalidInput, StorageError."""
         if (at_us is None) == (height is None):
@@ -98,7 +109,9 @@ class Schedule:
             raise InvalidInput("fee", fee, ", ".join(FEES))
         if len(self.entries) >= MAX_SCHEDULED:
             raise InvalidInput("scheduled payments", len(self.entries), f"at most {MAX_SCHEDULED}")
-        entry = Scheduled(number=0, chain=chain, sender=sender, payments=payments, fee=fee, at_us=at_us, height=height)
+        entry = Scheduled(
+            number=0, chain=chain, sender=sender, payments=payments, fee=fee, at_us=at_us, height=height, token=token
+        )
         with change_database(self._path, SCHEDULE, on_notice=self._on_notice) as database:
             number = database.table(_TABLE).insert(_write(entry))
         self.reload()
@@ -116,10 +129,14 @@ class Schedule:
 
 
 def _write(entry: Scheduled) -> dict[str, Any]:
+    rows = [[encode_address(payment.recipient), payment.amount, payment.memo] for payment in entry.payments]
+    paid: dict[str, Any] = {"payments": rows}
+    if token := entry.token:  # under another key, or 0.6.2 would pay the amount in coins
+        paid = {"token": [encode_address(token.address), token.name, token.symbol, token.decimals], "transfers": rows}
     return {
         "chain": entry.chain,
         "sender": encode_address(entry.sender),
-        "payments": [[encode_address(payment.recipient), payment.amount, payment.memo] for payment in entry.payments],
+        **paid,
         "fee": entry.fee,
         "at_us": entry.at_us,
         "height": entry.height,
@@ -127,7 +144,12 @@ def _write(entry: Scheduled) -> dict[str, Any]:
 
 
 def _read(document: Document) -> Scheduled:
-    payments = tuple(Transfer(decode_address(row[0]), int(row[1]), str(row[2])) for row in document["payments"])
+    token = None
+    if "token" in document:
+        address, *texts = document["token"]
+        token = Token(decode_address(address), *map(str, texts))
+    rows = document["payments" if token is None else "transfers"]
+    payments = tuple(Transfer(decode_address(row[0]), int(row[1]), str(row[2])) for row in rows)
     at_us, height = (None if document[key] is None else int(document[key]) for key in ("at_us", "height"))
     if document["fee"] not in FEES or not payments:
         raise ValueError("the payment is broken")
@@ -140,4 +162,5 @@ def _read(document: Document) -> Scheduled:
         fee=document["fee"],
         at_us=at_us,
         height=height,
+        token=token,
     )

@@ -39,6 +39,7 @@ from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.failures import LARGE_BLOCKS
 from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether
 from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp, reads_time
+from app.run.contracts.tokens import Token, get_token
 from app.run.contracts.values import join_fields, parse_payment, parse_value, write_value
 from app.run.engine_thread import run_in_turns
 from app.run.payments.payment import FAUCET_AMOUNT
@@ -170,8 +171,25 @@ class ContractDesk(ContractForm):
             typed = text if timestamp is None else str(timestamp)
             return parse_value(field.type, typed, self.app.ledger, self._get_holders().find)
         except InvalidInput as error:
+            if _is_number(field) and (amount := self._read_tokens(text)) is not None:
+                return amount
             entity = f"{field.name}, {error.thing}" if field.name else error.thing
             raise InvalidInput(entity, error.value, error.allowed) from None
+
+    def _find_token(self) -> Token | None:
+        """Return the contract as a token, if it is one that has amounts."""
+        if self._contract is None:
+            return None
+        token = get_token(self.app.world, self._contract, self.app.run_shown.cursor_us)
+        return token if token is not None and token.decimals else None
+
+    def _read_tokens(self, text: str) -> int | None:
+        """Return the units in an amount of the contract's own token, such as ``2.5 PZZ``. Raises ChainroomError."""
+        token = self._find_token()
+        text = text.strip()
+        if token is None or not text.lower().endswith(token.unit.lower()):
+            return None
+        return token.read_amount(text[: -len(token.unit)])
 
     def _report(self, lines: Iterable[str], tone: Tone, tried: Debugger | None, later_s: int) -> None:
         """Show the time and the outcome of a call with what it printed, and offer to step through it."""
@@ -381,9 +399,8 @@ class ContractDesk(ContractForm):
             return [], "this account has no key here; choose another under “from”"
         payments = self.app.payments
         draft = payments.prepare(account, action, gas_limit=trial.gas_limit)
-        fee, highest = (
-            format_coins(amount, self.app.ledger, COIN_DECIMALS) for amount in (draft.choice.fee, draft.choice.max_fee)
-        )
+        choice = draft.choice.after_trial(trial.result.gas_used, account.authority)
+        fee, highest = (format_coins(amount, self.app.ledger, COIN_DECIMALS) for amount in (choice.fee, choice.max_fee))
         lines = [f"fee about {fee}, at most {highest}", f"on Ethereum {format_ethereum_fee(trial.result.gas_used)}"]
         if draft.problem is None:
             return lines, payments.find_hindrance(account)

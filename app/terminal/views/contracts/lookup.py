@@ -3,6 +3,7 @@
 The contracts' modules are imported on first use, so that they don't delay a run without any.
 """
 
+from functools import cache, partial
 from typing import TYPE_CHECKING, Final
 
 from app.run.blocks.index import get_index
@@ -49,18 +50,15 @@ class LibraryLookup:
         app = self._app
         return name_code(action, app.world, app.run_shown.cursor_us, get_library(), get_holders(app, app.world))
 
-    def list_tokens(self, owner: Address) -> tuple[str, ...]:
-        """Return what an account has of each token."""
-        from app.run.contracts.tokens import list_holdings
-
-        return list_holdings(self._app.world, owner, self._app.run_shown.cursor_us)
-
     def list_token_payments(self, owner: Address) -> list[Payment]:
         """Return the token transfers from and to an account, as the wallet's node sees them, newest first."""
         app = self._app
         if owner not in get_index(app.world).token_transfers:
             return []
-        from app.views.contracts.token_history import iter_token_payments
+        from app.views.contracts.token_history import iter_pending_token_payments, iter_token_payments
+        from app.views.wallet.holdings import find_token
 
         views = TransactionViews(app.world, app.run_shown.cursor_us, app.payments.node)
-        return list(iter_token_payments(views, owner, MAX_TOKEN_PAYMENTS))
+        find = cache(partial(find_token, views, owner))
+        pending = iter_pending_token_payments(views, owner, find)
+        return [*pending, *iter_token_payments(views, owner, MAX_TOKEN_PAYMENTS, find)]

@@ -298,7 +298,8 @@ class WalletView(Panels, View):
         hindrance = payments.find_hindrance(account)
         has_form = not self.has_class("-formless")
         cells = self._width - FRAME_CELLS - (0 if self._is_folded else SIDE_CELLS)
-        assets = list_assets(payments.world, account.address, view.balance, session.cursor_us)
+        holdings = payments.list_holdings(account.address)
+        assets = list_assets(payments.world, view.balance, holdings)
         has_room = not has_form or self.screen.size.height >= ROOMY_ROWS + self.form.outage_rows
         large = count_large(assets, cells) if has_room else 0
         digit_rows = len(DIGITS) if large else 0
@@ -328,12 +329,11 @@ class WalletView(Panels, View):
         rows = 2 + digit_rows + len(lines) + (FORM_ROWS + self.form.outage_rows if has_form else 0)
         has_lists = self.active or not self._is_folded
         self.query_one("#wallet-upper").styles.height = max(rows, LIST_ROWS) if has_lists else rows
-        tokens = self.app.contract_lookup.list_tokens(account.address)
-        self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, tokens))
+        self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, holdings))
         names = holders.labels, holders.participants
         if self.is_new("known", (names, self.app.wallets.accounts, account)):
             self.form.offer(list_recipients(self.app, holders, account))
-        self.form.show(account, view.balance, self._fees, hindrance)
+        self.form.show(account, view.balance, holdings, self._fees, hindrance)
 
     def _show_replacing(self) -> None:
         can_replace = not explain_no_replacement(self.get_payment())

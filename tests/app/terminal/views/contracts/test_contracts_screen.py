@@ -196,7 +196,8 @@ async def test_a_new_user_deploys_a_token_in_the_first_network(start_still):
         await pilot.press("enter")
         await app.wait_until(lambda: app.screen is app.home)
         app.play(90)
-        assert app.contract_lookup.list_tokens(app.wallets.account.address) == ("5 LENA",)
+        (holding,) = app.payments.list_holdings(app.wallets.account.address)
+        assert holding.token.write(holding.amount) == "5 LENA"
 
 
 async def test_an_oversized_contract_offers_a_run_with_larger_blocks(start_still):

@@ -1,18 +1,20 @@
 """A user's own contract, from pasting its source to the debugger. Each step is checked on the chain."""
 
 import json
+import re
 from pathlib import Path
 
 from textual import events
 from textual.widgets import Button, Input, OptionList
 
 from app.base.entities import Entity
+from app.base.formatting import format_coins
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_wallet_file
 from app.cli.sources import read_scenario
 from app.run.address_holders import Holders
-from app.run.contracts.calls import build_call, describe_call
+from app.run.contracts.calls import build_call, build_create, describe_call
 from app.run.contracts.contracts import ContractLibrary, list_deployed
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.views.contracts.contracts import ContractsView
@@ -271,3 +273,28 @@ def test_an_amount_without_a_unit_is_reviewed_in_coins():
     call = build_call(vault.address, vault.abi.get_function("propose"), (bytes(20), 5, b""))
     rows = {row.label: row.text for row in describe_call(call, world, world.now_us, library, Holders(world))}
     assert rows["  amount"] == "0.000000005 CR, if it means coins (5 units)"
+
+
+async def test_a_transfer_takes_the_tokens_unit_and_estimates_the_fee_from_the_gas_used(start_still):
+    async with start_still(scenario="token-launch", seconds=30) as (app, pilot):
+        person = Person(app, pilot)
+        await person.make_wallet(100 * COIN)
+        await pilot.press("5")
+        await person.settle()
+        payments = app.payments
+        creation = build_create(ContractLibrary().get("token"), ("Pizza", "PZZ", 2, 1000))
+        payments.submit(payments.sign(payments.prepare(app.account, creation, gas_limit=700_000)))
+        app.session.simulation.run_until(TimeUs(app.session.now_us + 60 * SECOND))
+        app.session.go_live()
+        await person.settle()
+        deployed = person.view.query_one("#contracts-deployed", VirtualTable)
+        deployed.choose(deployed.count - 1)
+        await person.settle()
+        person.view.show_panel("use")
+        await person.choose("transfer")
+        assert "PZZ has only 2 decimals" in await person.press("try", "address(99)", "2.555 PZZ")
+        answer = await person.press("try", "address(99)", "2.5 PZZ")
+        assert "2.5 PZZ (250 units)" in answer
+        gas = int(re.sub(r"\D", "", re.search("succeed with (.+?) gas", answer)[1]))
+        fee = payments.get_fees(app.account, creation, gas)[1].fee
+        assert f"fee about {format_coins(fee, app.ledger)}," in answer
