@@ -27,8 +27,7 @@ from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings
 from app.base.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
 from app.run.contracts import own_contracts
 from app.run.saves.journal import take_abandoned
-from app.run.saves.last_run import find_save, keep_run
-from app.run.saves.states import read_run
+from app.run.saves.last_run import keep_run
 from app.views.wallet import labels
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook
 from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
@@ -137,7 +136,9 @@ class Merge:
         if not last.exists() or last.read_bytes() == content:
             return
         with suppress(ChainroomError):  # an unreadable run stays, and the new one gets another name
-            name = find_save(saves, read_run(saves, LAST))
+            document = saves.read(LAST)
+            name = saves.propose_name(document, last.stat().st_mtime)
+            saves.write(name, document, other_tables=saves.read_other_tables(LAST), is_automatic=True)
             saves.delete(LAST)
             self.notes.append(f"Your last run is saved as {name}. Press {name_key('run.open')} to open it.")
 
