@@ -10,7 +10,7 @@ Sources: Yellow Paper, section 6 (transaction execution); EIP-1559.
 from typing import Final
 
 from chain.contracts.evm.forks import FORK_RULES
-from chain.contracts.evm.host import Context, Host
+from chain.contracts.evm.host import Context
 from chain.contracts.evm.message import Message
 from chain.crypto.hashing import digest
 from chain.ledger.actions import Action, Anchor, Batch, Call, Commit, Create, Deposit, Exit, SetBalance, Transfer, Vote
@@ -83,18 +83,19 @@ def build_message(signed: SignedTransaction, action: Action) -> Message:
 class BlockRun:
     """The changes and receipts of a block during execution."""
 
-    __slots__ = ("changes", "context", "deposited", "gas_used", "has_run_code", "notices", "receipts")
+    __slots__ = ("changes", "context", "deposited", "gas_used", "has_run_code", "moved", "notices", "receipts")
 
     def __init__(self, parent_state: State, context: BlockContext) -> None:
         self.changes = StateChanges(parent_state)
         self.context = context
         self.receipts: list[Receipt] = []
         self.notices: list[StakeChange] = []
+        self.moved: list[tuple[int, Address, int]] = []
         self.gas_used = self.deposited = 0
         self.has_run_code = False
 
     @property
-    def host(self) -> Host:
+    def host(self) -> MachineHost:
         """The current state as an EVM host."""
         parameters = self.context.parameters
         has_code_only = parameters.is_for_tests and FORK_RULES[parameters.fork].has_code_only_accounts
@@ -150,7 +151,9 @@ class BlockRun:
                     action = Deposit(action.units // self.context.parameters.gwei, action.validator)
                 self.notices.append(StakeChange(sender, action))
             case SetBalance(account, units):
-                self.changes.accounts[account] = AccountState(self.changes.get_account(account).nonce, units)
+                before = self.changes.get_account(account)
+                self.changes.accounts[account] = AccountState(before.nonce, units)
+                self.moved.append((len(self.receipts), account, units - before.balance))
             case Anchor() | Commit():
                 pass  # being in the block is their only effect
 
@@ -162,6 +165,7 @@ class BlockRun:
         self.has_run_code = True
         host, context, message = self.open_message(signed, signed.transaction.action)
         result = execute_message(host, context, message)
+        self.moved += ((len(self.receipts), address, change) for address, change in host.moved.items())
         gas_used = result.gas_used + gas_limit - message.gas
         self.changes.credit(signed.sender, (gas_limit - gas_used) * context.gas_price)
         return Receipt(
@@ -177,7 +181,7 @@ class BlockRun:
             output=b"" if result.created else result.output[:MAX_OUTPUT_BYTES],
         )
 
-    def open_message(self, signed: SignedTransaction, action: Action) -> tuple[Host, Context, Message]:
+    def open_message(self, signed: SignedTransaction, action: Action) -> tuple[MachineHost, Context, Message]:
         """Charge the sender for the full gas limit, and return the arguments for the EVM."""
         transaction = signed.transaction
         account = self.changes.get_account(signed.sender)
@@ -205,5 +209,6 @@ class BlockRun:
             deposited=self.deposited,
             changes=tuple(self.notices),
             balances=tuple((address, account.balance) for address, account in touched.items()),
+            moved=tuple(self.moved),
         )
         return self.changes.build_state(), execution

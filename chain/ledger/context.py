@@ -72,3 +72,6 @@ class BlockExecution(Lazy, msgspec.Struct, frozen=True, eq=False):
     balances: tuple[tuple[Address, int], ...] = ()
     """Final balances of all touched accounts. Only set if the block ran contracts, whose payments are not in receipts,
     or if amounts are in wei."""
+    moved: tuple[tuple[int, Address, int], ...] = ()
+    """What code and ``SetBalance`` have done to balances, apart from fees: the transaction's position, the account and
+    its change. Neither transactions nor receipts show this. No hash covers it."""

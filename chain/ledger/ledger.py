@@ -61,8 +61,9 @@ class Ledger:
     ) -> None:
         self.parameters = parameters
         self.genesis, state = build_genesis(allocations, parameters, codes)
-        self._set: dict[tuple[str, Hash], Any] = {}
-        """What a test suite has set after a block: the state, and the base fee and PREVRANDAO of its children."""
+        self._set: dict[tuple[str, Hash | Address], Any] = {}
+        """What a test suite has set after a block: the state, and the base fee and PREVRANDAO of its children.
+        By address, what that did to a balance."""
         self._blocks: dict[Hash, Block] = {}
         self._executions: dict[Hash, BlockExecution] = {}
         self._checkpoints: dict[Hash, State] = {}
@@ -187,6 +188,14 @@ class Ledger:
         changes.codes = {} if code is None else {address: code}
         changes.storage = {(address, int.from_bytes(slot)): int.from_bytes(word) for slot, word in slots}
         self._set["state", block] = changes.build_state()
+        if change := changes.accounts[address].balance - known.balance:
+            earlier = self.get_adjustments(address)  # shared with other branches of the run
+            self._set["adjustments", address] = {**earlier, block: earlier.get(block, 0) + change}
+
+    def get_adjustments(self, address: Address) -> Mapping[Hash, int]:
+        """Return by how much ``set_account`` has changed a balance after each block."""
+        adjustments: Mapping[Hash, int] = self._set.get(("adjustments", address), {})
+        return adjustments
 
     def _apply_settings(self, context: BlockContext, parent: Hash) -> BlockContext:
         fee = self.next_base_fee(parent)

@@ -51,7 +51,7 @@ class StateChanges:
 class MachineHost:
     """Uncommitted changes as an EVM ``Host``."""
 
-    __slots__ = ("_changes", "_get_ancestor_hash", "_has_code_only_accounts")
+    __slots__ = ("_changes", "_get_ancestor_hash", "_has_code_only_accounts", "moved")
 
     def __init__(
         self, changes: StateChanges, get_ancestor_hash: Callable[[int], Hash], *, has_code_only_accounts: bool = False
@@ -59,6 +59,8 @@ class MachineHost:
         self._changes = changes
         self._has_code_only_accounts = has_code_only_accounts
         self._get_ancestor_hash = get_ancestor_hash
+        self.moved: dict[Address, int] = {}
+        """By how much the machine has changed each balance."""
 
     def get_account(self, address: Address) -> MachineAccount | None:
         """Return the account, or None if it is empty."""
@@ -89,6 +91,8 @@ class MachineHost:
     def set_account(self, address: Address, account: MachineAccount | None) -> None:
         """Write an account. None removes it with its code and storage, which must all be from this block."""
         changes = self._changes
+        if change := (0 if account is None else account.balance) - changes.get_account(address).balance:
+            self.moved[address] = self.moved.get(address, 0) + change
         if account is not None:
             changes.accounts[address] = AccountState(account.nonce, account.balance)
             return
