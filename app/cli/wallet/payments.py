@@ -21,10 +21,12 @@ from app.run.address_holders import Holders
 from app.run.blocks.heads import get_node_head
 from app.run.csv_export import write_csv
 from app.run.payments.fee_estimates import NORMAL_TIP
-from app.run.payments.payment import format_change, read_payment
+from app.run.payments.income import Income
+from app.run.payments.income_words import describe_fate, describe_income, name_income
+from app.run.payments.payment import Payment, format_change, format_signed, read_payment
 from app.run.payments.transaction_words import describe_why, name_approval
 from app.views.wallet.batch_payments import FindAddress, parse_payments
-from app.views.wallet.payment_history import build_csv, describe_other, filter_payments
+from app.views.wallet.payment_history import GetLabel, build_csv, describe_other, filter_payments, unfold
 from app.views.wallet.payments import Payments, build_action
 from chain.errors import InvalidInput
 from chain.ledger.actions import Batch, Transfer, check_memo
@@ -51,41 +53,58 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
     get_label = wallets.labels.get_transaction_label
     holders = Holders(service.world, wallets.get_labels())
     found = service.compute_account(chosen.address, sys.maxsize)
-    payments = filter_payments(found.payments, search, holders, get_label)
+    rows = filter_payments(found.list_history(), search, holders, get_label)
     if target is not None:
-        write_csv(target, build_csv(payments, holders, get_label), mode=FILE_MODE)
-        print_text(f"{plural(len(payments), 'payment')} written to {target}", target)
+        write_csv(target, build_csv(rows, holders, get_label), mode=FILE_MODE)
+        print_text(f"{plural(len(unfold(rows)), 'payment')} written to {target}", target)
         return
-    views = {payment.id: payment.view for payment in payments}
-    fields = [  # one for each transaction
-        {
-            "transaction": entry.id.hex(),
-            "time_us": entry.time_us,
-            "state": entry.state,
-            "outgoing": entry.is_outgoing,
-            "amount": entry.amount,
-            "fee": entry.fee,
-            "memo": entry.memo,
-            "label": get_label(entry.id),
-            "block": entry.view.height,
-            "address": None if entry.other is None else encode_address(entry.other),
-            "why": describe_why(entry.view),
-        }
-        for entry in (read_payment(view, chosen.address) for view in views.values())
-    ]
-    rows = [
-        (
-            format_clock(payment.time_us),
-            payment.state,
-            describe_other(payment, holders),
-            format_change(payment, holders.ledger, 9),
-            payment.memo or name_approval(payment.view, holders),
-        )
-        for payment in payments
-    ]
+    views = {row.id: row.view for row in rows if isinstance(row, Payment)}
+    income = [row for row in rows if isinstance(row, Income)]
+    whole = [read_payment(view, chosen.address) for view in views.values()]  # one for each transaction
+    fields = [_build_fields(row, get_label) for row in unfold([*whole, *income])] if as_json else []
+    table = [(format_clock(row.time_us), row.state, *_describe_row(row, holders)) for row in rows]
     unsettled = (view for view in views.values() if view.trouble or view.is_waiting)
     reasons = [f"{format_clock(view.submission.submitted_us)} {view.state}: {describe_why(view)}" for view in unsettled]
-    print_result(as_json, fields, [("TIME", "STATE", "WHO", "AMOUNT", "MEMO"), *rows], *reasons)
+    reasons += (f"{format_clock(row.time_us)} {row.state}: {describe_fate(row)}" for row in income if not row.is_paid)
+    print_result(as_json, fields, [("TIME", "STATE", "WHO", "AMOUNT", "MEMO"), *table], *reasons)
+
+
+def _describe_row(row: Payment | Income, holders: Holders) -> tuple[str, str, str]:
+    """Return who, the amount and the memo."""
+    if isinstance(row, Income):
+        return name_income(row), format_signed(row.amount, holders.ledger, 9), describe_income(row, 9)
+    memo = row.memo or name_approval(row.view, holders)
+    return describe_other(row, holders), format_change(row, holders.ledger, 9), memo
+
+
+def _build_fields(row: Payment | Income, get_label: GetLabel) -> dict[str, object]:
+    if isinstance(row, Income):
+        return {
+            "transaction": "",
+            "time_us": row.time_us,
+            "state": row.state,
+            "outgoing": row.amount < 0,
+            "amount": abs(row.amount),
+            "fee": 0,
+            "memo": f"{row.source}: {describe_income(row)}",
+            "label": "",
+            "block": row.block.height if row.is_paid else None,
+            "address": None,
+            "why": describe_fate(row),
+        }
+    return {
+        "transaction": row.id.hex(),
+        "time_us": row.time_us,
+        "state": row.state,
+        "outgoing": row.is_outgoing,
+        "amount": row.amount,
+        "fee": row.fee,
+        "memo": row.memo,
+        "label": get_label(row.id),
+        "block": row.view.height,
+        "address": None if row.other is None else encode_address(row.other),
+        "why": describe_why(row.view),
+    }
 
 
 @wallet.command("balance")

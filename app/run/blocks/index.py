@@ -7,7 +7,7 @@ even after the cursor, so callers must filter by time. It is not saved.
 from array import array
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from app.run.blocks.heads import get_canonical
@@ -49,9 +49,9 @@ class Selection(LazyList[TransactionRecord]):
     def _build(self, position: int) -> TransactionRecord:
         return self._records[self._indices[position]]
 
-    def get_reversed(self) -> "Selection":
-        """Return them in the opposite order. A slice would unpack them all."""
-        return Selection(self._records, self._indices[::-1])
+    def merge(self, indices: Iterable[int]) -> "Selection":
+        """Return them together with other transactions, in order of publication."""
+        return Selection(self._records, array("i", sorted((*self._indices, *indices))))
 
 
 class RunIndex:
@@ -61,7 +61,11 @@ class RunIndex:
         self.heights: list[list[BlockRecord]] = []
         """Blocks by height, in order of publication."""
         self.payments: dict[bytes, array[int]] = {}
-        """Indices of the transactions that involve each address, in order of publication."""
+        """Indices of the transactions that name each address, in order of publication."""
+        self.unnamed: dict[bytes, list[tuple[int, int]]] = {}
+        """The transactions that have changed a balance without naming its address: their block's index, and theirs."""
+        self.rewarded: dict[bytes, list[BlockRecord]] = {}
+        """The blocks that pay each address, as their proposer or otherwise, in order of publication."""
         self.token_transfers: dict[bytes, dict[Hash, int]] = {}
         """The transactions in which a token has logged a transfer from or to each address, in order, each with the
         index of its first block."""
@@ -87,16 +91,18 @@ class RunIndex:
         self._sent: dict[bytes, tuple[array[int], array[int]]] = {}  # nonces, indices
         self._mentioned: dict[Address, int] = {}  # addresses in logs, and the index of the first such block
         self._records = TransactionRecords()
+        self._blocks: list[BlockRecord] = []
         self._branch: list[BlockRecord] = []
         self._counts = [0, 0, 0, 0]
 
     def update(self, world: World) -> None:
         """Add new records."""
         blocks, transactions, records, invalid = self._counts
-        for block in world.tree.records[blocks:]:
+        self._records = world.transactions.records
+        self._blocks = world.tree.records
+        for block in self._blocks[blocks:]:
             self._add_block(world, block)
             self._add_receipts(world, block)
-        self._records = world.transactions.records
         for transaction in self._records[transactions:]:
             self._add_transaction(transaction)
         for event_index, record in enumerate(world.history.records[records:], records):
@@ -136,6 +142,10 @@ class RunIndex:
         for party, transfers in later.token_transfers.items():
             if earlier := {transaction: index for transaction, index in transfers.items() if index < count}:
                 self.token_transfers[party] = earlier
+        for party, entries in later.unnamed.items():
+            if kept := [(index, transaction) for index, transaction in entries if index < count]:
+                self._add_address(party)
+                self.unnamed[party] = kept
         for address, block in later.contracts.items():
             if block.index < count:
                 self._add_address(address)
@@ -171,15 +181,23 @@ class RunIndex:
         execution = world.ledger.execution(block.hash)
         self._add_address(proposer)
         self._proposed.setdefault(proposer, []).append((block, execution.subsidy + execution.tips))
+        for address in dict.fromkeys((proposer, *(reward.address for reward in execution.rewards))):
+            self.rewarded.setdefault(address, []).append(block)
 
     def _add_receipts(self, world: World, block: BlockRecord) -> None:
         execution = world.ledger.execution(block.hash)
-        has_logs = any(receipt.logs for receipt in execution.receipts)  # otherwise its transactions can stay packed
-        for signed, receipt in zip(block.block.transactions if has_logs else (), execution.receipts, strict=False):
+        receipts = execution.receipts  # old ones are unpacked at each access
+        for position, address, _ in execution.moved:
+            record = self._records.find(receipts[position].transaction)
+            if record is not None and address not in get_parties(record.signed):
+                self._add_address(address)
+                self.unnamed.setdefault(address, []).append((block.index, record.index))
+        has_logs = any(receipt.logs for receipt in receipts)  # otherwise its transactions can stay packed
+        for signed, receipt in zip(block.block.transactions if has_logs else (), receipts, strict=False):
             for movement in filter(None, map(read_token_movement, receipt.logs)):
                 for party in filter(None, (movement.source, movement.target)):
                     self.token_transfers.setdefault(party, {}).setdefault(signed.id, block.index)
-        for receipt in execution.receipts:
+        for receipt in receipts:
             if receipt.created is not None:
                 self._add_address(receipt.created)
                 self.contracts.setdefault(receipt.created, block)
@@ -227,10 +245,19 @@ class RunIndex:
         return [record for record in at_height if record.published_us <= at_us]
 
     def get_payments(self, address: Address, at_us: TimeUs, after_us: TimeUs = BEFORE) -> Selection:
-        """Return the transactions that involve an address and were published in a time span, in order."""
+        """Return the transactions that name an address and were published in a time span, in order."""
         indices = self.payments.get(address, array("i"))
         first, end = (bisect_left(indices, self._records.count_submitted(time_us)) for time_us in (after_us, at_us))
         return Selection(self._records, indices[first:end])
+
+    def get_history(self, address: Address, at_us: TimeUs, head: BlockRecord) -> Selection:
+        """Return the transactions that name an address, or have changed its balance on the branch of ``head``."""
+        named = self.get_payments(address, at_us)
+        if address not in self.unnamed:
+            return named
+        return named.merge(
+            index for block, index in self.unnamed[address] if self.is_on_branch(self._blocks[block], head)
+        )
 
     def get_sent(self, address: Address, nonce: int) -> list[TransactionRecord]:
         """Return an account's transactions with a given nonce, in order of publication."""
@@ -241,6 +268,12 @@ class RunIndex:
     def get_proposed(self, address: Address, at_us: TimeUs) -> list[BlockRecord]:
         """Return the blocks that an account has proposed by the given time, in order of publication."""
         return [record for record, _ in self._proposed.get(address, ()) if record.published_us <= at_us]
+
+    def is_used(self, address: Address, at_us: TimeUs) -> bool:
+        """Return whether an address had sent, received or proposed anything by the given time, on any branch."""
+        firsts = [self._blocks[block] for block, _ in self.unnamed.get(address, [])[:1]]
+        firsts += self.rewarded.get(address, [])[:1]
+        return bool(self.get_payments(address, at_us)) or any(block.published_us <= at_us for block in firsts)
 
     def get_earnings(self, address: Address, head: BlockRecord) -> tuple[int, int]:
         """Return the number of an account's blocks on the branch of ``head``, and their total reward in units."""

@@ -1,10 +1,11 @@
 """The coins and tokens that a transaction in a block has moved, apart from its fee.
 
-Receipts record the transfers of tokens, but not those of coins between contracts. For these, the transaction is
-executed again, once.
+Receipts record the transfers of tokens, and the ledger records what code has done to each balance. To see who paid
+whom between contracts, the transaction is executed again, once.
 """
 
-from collections.abc import Mapping
+from bisect import bisect_left
+from collections import Counter
 from typing import Final, NamedTuple
 
 from app.run.cache import per_world
@@ -55,26 +56,19 @@ def has_run_code(world: World, block: Hash, signed: SignedTransaction) -> bool:
     return not isinstance(action, Transfer) or bool(world.ledger.state(block).get_code(action.recipient))
 
 
-_changes = per_world(dict[tuple[int, int], Mapping[Address, int]])
 _traced = per_world(dict[tuple[int, int], tuple[AssetMovement, ...]])
 
 
-def get_coin_changes(world: World, block: BlockRecord, position: int) -> Mapping[Address, int]:
-    """Return by how much a transaction's code has changed balances. This is exact, and much faster than tracing."""
-    known = _changes(world)
-    if (block.index, position) not in known:
-        signed = block.block.transactions[position]
-        run = world.ledger.open_run(block.hash, position)
-        before = run.changes.build_state()
-        run.apply(signed)
-        after = run.changes.accounts
-        changes = {address: after[address].balance - before.get_account(address).balance for address in after}
-        receipt = run.receipts[-1]
-        changes[signed.sender] += receipt.fee
-        if receipt.tip:
-            changes[run.context.proposer] -= receipt.tip
-        known[block.index, position] = {address: change for address, change in changes.items() if change}
-    return known[block.index, position]
+def get_coin_changes(world: World, block: BlockRecord, position: int, signed: SignedTransaction) -> dict[Address, int]:
+    """Return by how much a transaction has changed balances, apart from its fee."""
+    moved = world.ledger.execution(block.hash).moved
+    own = moved[bisect_left(moved, (position,)) : bisect_left(moved, (position + 1,))]
+    changes = Counter({address: change for _, address, change in own})
+    if not runs_code(signed.transaction):
+        changes[signed.sender] -= signed.transaction.action.amount
+        for payment in signed.transaction.action.get_payments():
+            changes[payment.recipient] += payment.amount
+    return {address: change for address, change in changes.items() if change}
 
 
 def trace_coins(world: World, block: BlockRecord, position: int) -> tuple[AssetMovement, ...]:

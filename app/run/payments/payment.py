@@ -5,7 +5,8 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import format_amount
 from app.run.payments.transaction_view import State, TransactionView
-from chain.ledger.actions import Action, Batch
+from chain.ledger.actions import Action, Batch, SetBalance
+from chain.ledger.block_run import runs_code
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN, Address, Hash, TimeUs
 
@@ -14,7 +15,7 @@ FAUCET_AMOUNT: Final = 100 * COIN
 
 
 class Payment(NamedTuple):
-    """What a transaction means to an account that sends it, or that it addresses."""
+    """What a transaction means to an account that sends it, that it addresses, or whose coins its code moves."""
 
     view: TransactionView
     is_outgoing: bool
@@ -35,6 +36,11 @@ class Payment(NamedTuple):
     @property
     def id(self) -> Hash:
         return self.view.id
+
+    @property
+    def key(self) -> tuple[Hash, int]:
+        """What tells it from the other rows of a history."""
+        return self.id, self.part
 
     @property
     def action(self) -> Action:
@@ -75,10 +81,15 @@ def read_payment(view: TransactionView, address: Address) -> Payment:
     transfers = action.get_payments()
     received = sum(transfer.amount for transfer in transfers if transfer.recipient == address)
     amount = action.amount - received if is_outgoing and not is_own else received
-    if view.has_run_code and not view.has_failed and not is_own:
-        change = view.compute_change(address)
-        amount = -change if is_outgoing else change
     others = view.recipients if is_outgoing else (view.sender,)
+    is_indirect = runs_code(view.signed.transaction) or isinstance(action, SetBalance)
+    if is_indirect and view.block is not None and not view.has_failed:
+        change = view.compute_change(address)
+        is_own = is_own and not change
+        if not is_own:
+            amount = -change if is_outgoing else change
+        if change > 0 and address not in (view.sender, *view.recipients):
+            others = (_find_payer(view),)
     memos = (transfer.memo for transfer in transfers if is_outgoing or transfer.recipient == address)
     return Payment(
         view=view,
@@ -89,6 +100,12 @@ def read_payment(view: TransactionView, address: Address) -> Payment:
         fee=view.fee,
         memo=" · ".join(dict.fromkeys(filter(None, memos))),
     )
+
+
+def _find_payer(view: TransactionView) -> Address:
+    """Return the only account whose coins a call has paid out, or else the contract that was called."""
+    payers = [address for address, change in view.coin_changes.items() if change < 0]
+    return payers[0] if len(payers) == 1 else view.action.recipient or view.sender
 
 
 def iter_parts(payment: Payment, address: Address) -> Iterator[Payment]:

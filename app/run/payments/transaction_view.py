@@ -231,13 +231,16 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
         logs = () if self.receipt is None else self.receipt.logs
         return read_approval(logs[0], self.sender) if len(logs) == 1 else None
 
+    @cached_property
+    def coin_changes(self) -> Mapping[Address, int]:
+        """The coins that each account has gained by it, or lost, apart from the fee."""
+        if self.block is None:
+            return {}
+        return get_coin_changes(self.observer.world, self.block, self.position, self.signed)
+
     def compute_change(self, address: Address) -> int:
         """Return the coins that an account has gained by it, or lost, apart from the fee."""
-        if self.block is not None and self.has_run_code and not self.has_failed:
-            return get_coin_changes(self.observer.world, self.block, self.position).get(address, 0)
-        movements = self.coin_movements
-        gained = sum(movement.amount for movement in movements if movement.target == address)
-        return gained - sum(movement.amount for movement in movements if movement.source == address)
+        return self.coin_changes.get(address, 0)
 
     # Why -------------------------------------------------------------------------------------------------------------
 

@@ -1,6 +1,6 @@
 """The address page: holder, balance, transactions and proposed blocks."""
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from typing import Any, Final, NamedTuple
 
@@ -16,13 +16,16 @@ from app.run.blocks.known_chain import KnownChain
 from app.run.contracts.contracts import Deployed, get_deployed, get_library
 from app.run.contracts.tokens import get_token
 from app.run.payments.action_words import describe_action
-from app.run.payments.payment import Payment, format_change, read_payment
+from app.run.payments.income import Income, list_income
+from app.run.payments.income_words import INCOME_MARKS, describe_income, explain_income, name_income
+from app.run.payments.payment import Payment, format_change, format_signed, read_payment
 from app.run.payments.transaction_view import TransactionViews
 from app.run.payments.transaction_words import STATE_MARKS
 from app.views.explorer.contract_tables import build_contract_fields, build_contract_tables
 from app.views.explorer.model import Page
 from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord
+from chain.lazy_list import LazyList
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -47,9 +50,11 @@ def build_address_page(simulation: Simulation, holders: Holders, address: Addres
     world = simulation.world
     index = get_index(world)
     holder = holders.get(address)
-    payments = index.get_payments(address, at_us)
+    views = TransactionViews(world, at_us)
+    payments = index.get_history(address, at_us, views.head)
+    history = _History(payments, list_income(views.known, address))
     blocks = index.get_proposed(address, at_us)
-    is_used = bool(payments or blocks or world.setup.allocations.get(address))
+    is_used = bool(history) or index.is_used(address, at_us)
     contract = get_deployed(world, address, at_us, get_library(), holders)
     known = contract if contract and contract.artifact else holder
     name = known.name if known else holders.shorten(address)
@@ -60,7 +65,7 @@ def build_address_page(simulation: Simulation, holders: Holders, address: Addres
         kind = "contract"
     meaning = KIND_WORDS[kind] if kind else "Neither your address book nor the simulation has a name for it."
     tables: list[Table[Any]] = list(build_contract_tables(world, holders, contract, at_us)) if contract else []
-    tables.append(_build_history(world, holders, address, payments, at_us))
+    tables.append(_build_history(views, holders, address, history))
     if blocks:
         tables.append(_build_mined(world, blocks, at_us))
     return Page(
@@ -208,14 +213,30 @@ _HISTORY_COLUMNS: Final = (
 )
 
 
-def _build_history(
-    world: World, holders: Holders, address: Address, payments: Selection, at_us: TimeUs
-) -> Table[TransactionRecord]:
-    """Return the address's transactions, newest first."""
+_Row = TransactionRecord | Income
 
-    views = TransactionViews(world, at_us)
 
-    def build_row(record: TransactionRecord) -> tuple[Cell, ...]:
+class _History(LazyList[_Row]):
+    """Transactions and income, newest first. Only the transactions that are shown get unpacked."""
+
+    def __init__(self, payments: Selection, income: list[Income]) -> None:
+        self._payments = payments
+        self._income = income
+        earlier = (bisect_left(payments, row.time_us, key=lambda record: record.submitted_us) for row in income)
+        self._positions = [above + len(payments) - count for above, count in enumerate(earlier)]
+
+    def __len__(self) -> int:
+        return len(self._payments) + len(self._income)
+
+    def _build(self, position: int) -> _Row:
+        above = bisect_left(self._positions, position)
+        return self._income[above] if position in self._positions else self._payments[above - position - 1]
+
+
+def _build_history(views: TransactionViews, holders: Holders, address: Address, history: _History) -> Table[_Row]:
+    def build_row(record: _Row) -> tuple[Cell, ...]:
+        if isinstance(record, Income):
+            return _build_income_row(record, holders)
         view = views.get(record)
         mark, tone = STATE_MARKS[view.state]
         side = _get_side(holders, read_payment(view, address))
@@ -230,15 +251,35 @@ def _build_history(
             Cell(side.note, "muted"),
         )
 
-    title = f"History {len(payments)}"
+    title = f"History {len(history)}"
     empty = "No payments yet. Send coins to this address, or use the faucet"
     return Table(
         title=title,
         columns=_HISTORY_COLUMNS,
-        items=payments.get_reversed(),
+        items=history,
         build_row=build_row,
-        name_entity=lambda payment: Entity("transaction", payment.id),
+        name_entity=_name_entity,
         empty=empty,
+        explain=lambda row: explain_income(row) if isinstance(row, Income) else None,
+    )
+
+
+def _name_entity(row: _Row) -> Entity:
+    return Entity("block", row.block.hash) if isinstance(row, Income) else Entity("transaction", row.id)
+
+
+def _build_income_row(income: Income, holders: Holders) -> tuple[Cell, ...]:
+    mark, tone = INCOME_MARKS[income.state]
+    is_gain = income.amount > 0
+    paid_tone: Tone = "good" if is_gain else "text"
+    return (
+        Cell(mark, tone),
+        Cell(format_clock(income.time_us), "muted"),
+        Cell("←" if is_gain else "→"),
+        Cell(name_income(income)),
+        Cell(format_signed(income.amount, holders.ledger, 4), paid_tone if income.is_paid else "muted"),
+        Cell(f"#{income.block.height}" if income.is_paid else income.state, tone),
+        Cell(describe_income(income, 4), "muted"),
     )
 
 

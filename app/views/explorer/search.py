@@ -211,7 +211,7 @@ def _find_addresses(index: RunIndex, query: str, at_us: TimeUs) -> list[Address]
         used = (
             Address(address)
             for address in index.addresses.iter_with(*ways[0])
-            if is_used(index, Address(address), at_us)
+            if index.is_used(Address(address), at_us)
         )
         return list(islice(used, MAX_RESULTS))
     begin, _, end = query.replace(" ", "").replace("...", "…").partition("…")
@@ -221,15 +221,10 @@ def _find_addresses(index: RunIndex, query: str, at_us: TimeUs) -> list[Address]
     bits = "".join(f"{CHARSET.index(letter):05b}" for letter in letters)[: 8 * ADDRESS_BYTES]
     digits = f"{int(bits[: len(bits) & ~3], 2):0{len(bits) // 4}x}"
     found = (
-        Address(address) for address in index.addresses.iter_with(digits, "") if is_used(index, Address(address), at_us)
+        Address(address) for address in index.addresses.iter_with(digits, "") if index.is_used(Address(address), at_us)
     )
     alike = (address for address in found if (text := encode_address(address)).startswith(begin) and text.endswith(end))
     return list(islice(alike, MAX_RESULTS))
-
-
-def is_used(index: RunIndex, address: Address, at_us: TimeUs) -> bool:
-    """Return whether an address had sent, received or proposed anything by the given time."""
-    return bool(index.get_payments(address, at_us) or index.get_proposed(address, at_us))
 
 
 def _find_tokens(world: World, _holders: Holders, query: str, at_us: TimeUs) -> list[SearchResult]:

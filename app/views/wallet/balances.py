@@ -4,10 +4,13 @@ The run's index lists the payments. Their states are computed from the node's he
 past looks as it did then.
 """
 
+from collections.abc import Iterable
 from itertools import chain, islice
 from typing import Final, NamedTuple
 
 from app.run.blocks.index import get_index
+from app.run.blocks.known_chain import KnownChain
+from app.run.payments.income import Income, list_income
 from app.run.payments.payment import Payment, iter_parts, read_payment
 from app.run.payments.refusals import list_refused
 from app.run.payments.transaction_view import Submission, TransactionViews
@@ -52,20 +55,31 @@ class AccountView(NamedTuple):
     balance: Balance
     payments: tuple[Payment, ...]
     """Newest first."""
+    address: Address
+    known: KnownChain
+
+    def list_history(self, tokens: Iterable[Payment] = ()) -> list[Payment | Income]:
+        """Return the payments, the income and any transfers of tokens, newest first."""
+        return sort_history((*tokens, *self.payments, *list_income(self.known, self.address)))
+
+
+def sort_history(rows: Iterable[Payment | Income]) -> list[Payment | Income]:
+    """Return rows newest first. Of simultaneous ones, income counts as earlier, since a payment may spend it."""
+    return sorted(rows, key=lambda row: (-row.time_us, isinstance(row, Income)))
 
 
 def compute_account(world: World, node: NodeId, at_us: TimeUs, address: Address, most: int = MAX_SHOWN) -> AccountView:
     """Return an account's balance and newest payments as a node sees them at a given time."""
     views = TransactionViews(world, at_us, node)
-    payments = list_payments(views, address, most)
+    payments = list_payments(views, address, get_index(world).get_history(address, at_us, views.head)[-most:])
     parts = chain.from_iterable(iter_parts(payment, address) for payment in payments)
-    return AccountView(_compute_balance(views, address, payments), tuple(islice(parts, most)))
+    return AccountView(_compute_balance(views, address, payments), tuple(islice(parts, most)), address, views.known)
 
 
-def list_payments(views: TransactionViews, address: Address, most: int = MAX_SHOWN) -> list[Payment]:
-    """Return an account's newest transactions, newest first, with those that were refused."""
+def list_payments(views: TransactionViews, address: Address, published: Iterable[Submission]) -> list[Payment]:
+    """Return some of an account's transactions, newest first, with those that were refused."""
     world = views.world
-    submissions: list[Submission] = [*get_index(world).get_payments(address, views.at_us)[-most:]]
+    submissions = [*published]
     submissions += (refused for refused in list_refused(world, views.at_us) if refused.signed.sender == address)
     submissions.sort(key=lambda submission: submission.submitted_us)
     submissions.reverse()  # also puts the later of two simultaneous payments first

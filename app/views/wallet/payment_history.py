@@ -20,11 +20,13 @@ from app.run.advice import get_advice
 from app.run.csv_export import format_number, make_harmless
 from app.run.lookalikes import find_distinct_parts
 from app.run.payments.action_words import describe_action
+from app.run.payments.income import Income
+from app.run.payments.income_words import INCOME_MARKS, describe_income, name_income
 from app.run.payments.payment import Payment, format_change, format_signed
 from app.run.payments.transaction_view import State, TransactionView
 from app.run.payments.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
 from app.run.protocols.finality import Promise
-from app.views.wallet.balances import AccountView
+from app.views.wallet.balances import AccountView, sort_history
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN_SYMBOL, Address
 from chain.wallet.address import encode_address, encode_ethereum_address
@@ -78,9 +80,9 @@ def describe_keys(account: WalletAccount) -> str:
     return ", ".join(filter(None, (f"{policy.threshold} of {count} keys" if count > 1 else "", lock))) or "1 key"
 
 
-def abbreviate_strangers(payments: Sequence[Payment], holders: Holders) -> dict[Address, str]:
+def abbreviate_strangers(rows: Sequence[Payment | Income], holders: Holders) -> dict[Address, str]:
     """Return a few characters that distinguish the unnamed addresses, for a column that would cut off the rest."""
-    others = {payment.other for payment in payments if payment.other is not None}
+    others = {row.other for row in rows if isinstance(row, Payment) and row.other is not None}
     texts = {other: holders.write(other) for other in others if holders.get(other) is None}
     parts = find_distinct_parts(texts.values())
     return {other: parts[text] for other, text in texts.items()}
@@ -131,6 +133,28 @@ def build_entry(
     )
 
 
+def build_income_entry(income: Income, ledger: LedgerParameters, *, is_narrow: bool, is_cramped: bool) -> Entry:
+    """Return a reward, or other income, as a row of the figure."""
+    glyph, tone = INCOME_MARKS[income.state]
+    change = format_signed(income.amount, ledger, 2 if is_narrow else 4)
+    note = describe_income(income, 4)
+    if income.is_paid and not is_narrow:
+        first = income.credits[0].block
+        last = income.block
+        note += f" · block {last.height}" if first is last else f" · blocks {first.height} to {last.height}"
+    return Entry(
+        id=f"entry {income.source} {income.block.index}",
+        label="",
+        state="plain" if income.is_paid else "faded",
+        status=Cell(f"{glyph} {income.state}", tone),
+        party=name_income(income),
+        is_named=True,
+        what=change if is_cramped else f"{change} {COIN_SYMBOL}",
+        note=note,
+        aside="" if is_narrow else format_clock(income.time_us).split(".")[0],
+    )
+
+
 def _is_deed(payment: Payment) -> bool:
     """Return whether the account does something other than paying, such as calling a contract."""
     return payment.is_outgoing and not payment.tokens and not payment.action.get_payments()
@@ -152,8 +176,10 @@ def describe_payment(payment: Payment, holders: Holders) -> str:
     return f"{format_change(payment, holders.ledger)} {describe_other(payment, holders)}: {payment.state}"
 
 
-def compute_row_key(payment: Payment) -> object:
-    """Return all that can change in a payment's row, so that an unchanged history need not be drawn again."""
+def compute_row_key(payment: Payment | Income) -> object:
+    """Return all that can change in a row, so that an unchanged history need not be drawn again."""
+    if isinstance(payment, Income):
+        return payment.source, payment.state, payment.credits, payment.known.head
     view = payment.view
     reached = view.nodes_reached if view.is_waiting else 0
     return view.id, view.block, view.standing, view.confirmations, payment.fee, reached, view.trouble
@@ -285,13 +311,35 @@ GetLabel = Callable[[bytes], str]
 
 
 def filter_payments(
-    payments: Sequence[Payment], text: str, holders: Holders, get_label: GetLabel
-) -> tuple[Payment, ...]:
-    """Return the payments that contain every word in their state, direction, names, memo, label or hash."""
+    rows: Sequence[Payment | Income], text: str, holders: Holders, get_label: GetLabel
+) -> tuple[Payment | Income, ...]:
+    """Return the rows that contain every word in their state, direction, names, memo, label or hash.
+
+    A row of many rewards keeps those that do.
+    """
     words = text.casefold().split()
     if not words:
-        return tuple(payments)
-    return tuple(payment for payment in payments if all(_has_word(payment, word, holders, get_label) for word in words))
+        return tuple(rows)
+    found: list[Payment | Income] = []
+    for row in rows:
+        if isinstance(row, Payment):
+            if all(_has_word(row, word, holders, get_label) for word in words):
+                found.append(row)
+        elif kept := [single.credits[0] for single in row.unfold() if _has_words(single, words, holders.ledger)]:
+            found.append(row._replace(credits=kept[::-1]))
+    return tuple(sort_history(found))
+
+
+def _has_words(income: Income, words: list[str], ledger: LedgerParameters) -> bool:
+    texts = (
+        income.state,
+        "out sent" if income.amount < 0 else "in received",
+        f"{income.source}s",  # a folded row shows the plural
+        describe_income(income),
+        f"block {income.block.height}",
+        format_number(income.amount, ledger),
+    )
+    return all(any(word in text for text in texts) for word in words)
 
 
 def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel) -> bool:
@@ -313,14 +361,40 @@ def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel
     return word in " ".join(texts).casefold()
 
 
-def build_csv(payments: Sequence[Payment], holders: Holders, get_label: GetLabel) -> str:
-    """Return the payments as CSV, oldest first. Amounts are in coins; outgoing ones are negative.
+def unfold(rows: Sequence[Payment | Income]) -> list[Payment | Income]:
+    """Return a history with a row for each reward, newest first."""
+    return sort_history(single for row in rows for single in (row.unfold() if isinstance(row, Income) else (row,)))
+
+
+def build_csv(rows: Sequence[Payment | Income], holders: Holders, get_label: GetLabel) -> str:
+    """Return a history as CSV, unfolded and oldest first. Amounts are in coins; outgoing ones are negative.
 
     ``amount`` is also there if nothing was paid. ``change`` is what the balance has changed by, including the fee.
     """
-    return csv_export.build_csv(
-        CSV_COLUMNS, (_build_csv_row(payment, holders, get_label(payment.id)) for payment in reversed(payments))
+    lines = (
+        _build_income_row(row, holders.ledger)
+        if isinstance(row, Income)
+        else _build_csv_row(row, holders, get_label(row.id))
+        for row in reversed(unfold(rows))
     )
+    return csv_export.build_csv(CSV_COLUMNS, lines)
+
+
+def _build_income_row(income: Income, ledger: LedgerParameters) -> list[str]:
+    cells = {
+        "time": format_clock(income.time_us),
+        "time_us": str(income.time_us),
+        "state": income.state,
+        "direction": "out" if income.amount < 0 else "in",
+        "name": income.source,
+        "amount": format_number(income.amount, ledger),
+        "fee": format_number(0, ledger),
+        "memo": describe_income(income),
+        "block": str(income.block.height) if income.is_paid else "",
+        "confirmations": str(income.confirmations),
+        "change": format_number(income.amount if income.is_paid else 0, ledger),
+    }
+    return [cells.get(column, "") for column in CSV_COLUMNS]
 
 
 def _build_csv_row(payment: Payment, holders: Holders, label: str) -> list[str]:

@@ -30,7 +30,7 @@ def is_used(world: World, address: Address) -> bool:
     index = get_index(world)
     if address in index.payments or address in index.token_transfers:
         return True
-    has_coins = world.ledger.state(world.get_canonical().hash).get_account(address).balance > 0  # from a contract
+    has_coins = world.ledger.state(world.get_canonical().hash).get_account(address).balance > 0  # set by a test
     return has_coins or bool(read_holdings(world, address, world.now_us))
 
 

@@ -393,3 +393,15 @@ def test_a_name_is_paid_only_if_it_is_complete_and_unique(
     check_failure(chainroom("wallet", "send", "Zoe", *options), "Did you mean Zoë Müller-Lang?")
     check_failure(chainroom("wallet", "send", "Main", *options), f"{other} (Main)")  # an account and a contact
     assert "paid to Zoë Müller-Lang" in do("send", "zoe muller-lang", *options)
+
+
+def test_the_history_has_coins_from_genesis_and_from_a_contract(chainroom: Chainroom, do: Do, restored) -> None:
+    assert chainroom("run", "vault", "--seed", "1", "--until", "6m", "--save", "paid").exit_code == 0
+    do("import", "--watch", "cr1q96r2qdtxs6p8ey9um80n7w04smn6smqxrfu8e4", "--label", "Supplier")
+    (account,) = json.loads(do("balance", "Supplier", "--run", "paid", "--json"))
+    *paid, genesis = json.loads(do("history", "Supplier", "--run", "paid", "--json"))
+    assert genesis["amount"] + sum(row["amount"] for row in paid) == account["balance"]
+    assert (genesis["block"], genesis["transaction"], genesis.keys()) == (0, "", paid[0].keys())
+    table = do("history", "Supplier", "--run", "paid")
+    assert "← vault  +110" in table
+    assert "held from the start" in table

@@ -14,6 +14,7 @@ from app.figures.model import State
 from app.figures.wallet import Asset, Row
 from app.run.actions.language import find_address
 from app.run.address_holders import Holders, write_short_address
+from app.run.blocks.index import get_index
 from app.run.contracts.approvals import list_approvals
 from app.run.contracts.tokens import read_holdings
 from app.run.payments.transaction_view import TransactionView, TransactionViews
@@ -45,7 +46,8 @@ class Holdings:
         self.address = address
         self.holders = holders
         self.views = TransactionViews(probe.world, probe.at_us)
-        self.payments = list_payments(self.views, address, MAX_SEARCHED)
+        named = get_index(probe.world).get_payments(address, probe.at_us)  # released lessons refer to these rows
+        self.payments = list_payments(self.views, address, named[-MAX_SEARCHED:])
         self.coins = self._read_coins(probe.at_us)
 
     def _read_coins(self, at_us: TimeUs) -> int:

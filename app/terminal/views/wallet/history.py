@@ -1,14 +1,16 @@
 """The history of the wallet view: the payments of an account, with their search, labels and export."""
 
 import sys
-from functools import partial
+from collections.abc import Sequence
 from typing import Final
 
 from textual.content import Content
 
 from app.base.commands import name_key
 from app.base.text import clean
+from app.figures.wallet import Entry
 from app.run.address_holders import Holders
+from app.run.payments.income import Income
 from app.run.payments.payment import Payment
 from app.run.protocols.finality import get_promise
 from app.terminal.shell.dialogs import build_save_dialog
@@ -22,6 +24,7 @@ from app.views.wallet.payment_history import (
     abbreviate_strangers,
     build_csv,
     build_entry,
+    build_income_entry,
     compute_row_key,
     filter_payments,
 )
@@ -37,30 +40,35 @@ NONE_FOUND: Final = (
 
 
 class PaymentHistory(PaymentRows):
-    """The payments, newest first."""
+    """The payments and the income, newest first."""
 
     app: WalletProgram
-    shown: OfRun[tuple[Payment, ...]] = ()
-    """The listed payments, newest first, filtered by ``words``."""
+    shown: OfRun[tuple[Payment | Income, ...]] = ()
+    """The listed rows, newest first, filtered by ``words``."""
     words: OfRun[str] = ""
     """The search text."""
     _built_from: OfRun[object] = None
 
     def get_payment(self) -> Payment | None:
-        """Return the selected payment."""
+        """Return the selected row if it is a payment."""
+        row = self.get_selected()
+        return row if isinstance(row, Payment) else None
+
+    def get_selected(self) -> Payment | Income | None:
+        """Return the selected row."""
         return self.shown[self.cursor] if self.cursor < len(self.shown) else None
 
-    def show_payments(self, payments: tuple[Payment, ...], holders: Holders, empty: str, width: int) -> None:
+    def show_payments(self, payments: Sequence[Payment | Income], holders: Holders, empty: str, width: int) -> None:
         """List the payments that the search finds. ``width`` is that of the view."""
         labels = self.app.wallets.labels
         is_narrow = width < 98
-        shown = filter_payments(payments, self.words, holders, labels.get_transaction_label)
         names = holders.labels, holders.participants, labels.records
-        row_keys = [compute_row_key(payment) for payment in shown]
+        row_keys = [compute_row_key(payment) for payment in payments]
         key = (row_keys, empty, width, self.words, names)
         if key == self._built_from:
             return
         self._built_from = key
+        shown = filter_payments(payments, self.words, holders, labels.get_transaction_label)
         promise = get_promise(self.app.payments.world)
         title = f"History · {len(shown)} of {len(payments)} with '{clean(self.words, 30)}'"
         self.border_title = Content(title if self.words else "History")
@@ -68,22 +76,22 @@ class PaymentHistory(PaymentRows):
         cursor = self.cursor
         if 0 < cursor < len(self.shown):  # keep the selected payment when new ones appear above
             chosen = self.shown[cursor]
-            rows = (at for at, payment in enumerate(shown) if (payment.id, payment.part) == (chosen.id, chosen.part))
+            rows = (at for at, payment in enumerate(shown) if payment.key == chosen.key)
             cursor = next(rows, cursor)
         self.shown = shown
         is_cramped = width < CRAMPED_CELLS
         parts = abbreviate_strangers(shown, holders) if width < TIGHT_CELLS else {}
-        build_row = partial(
-            build_entry,
-            holders=holders,
-            parts=parts,
-            is_narrow=is_narrow,
-            promise=promise,
-            is_cramped=is_cramped,
-        )
-        self.show(
-            len(shown), lambda row: build_row(shown[row], label=labels.get_transaction_label(shown[row].id)), cursor
-        )
+
+        def build_row(position: int) -> Entry:
+            row = shown[position]
+            if isinstance(row, Income):
+                return build_income_entry(row, holders.ledger, is_narrow=is_narrow, is_cramped=is_cramped)
+            label = labels.get_transaction_label(row.id)
+            return build_entry(
+                row, holders, label, parts=parts, is_narrow=is_narrow, promise=promise, is_cramped=is_cramped
+            )
+
+        self.show(len(shown), build_row, cursor)
 
     def ask_label(self) -> None:
         """Ask for a private note on the selected payment."""
@@ -126,7 +134,7 @@ class PaymentHistory(PaymentRows):
         def build() -> str:  # when it is written, since payments go on meanwhile
             holders = get_holders(self.app, payments.world)
             get_label = self.app.wallets.labels.get_transaction_label
-            found = payments.compute_account(address, sys.maxsize).payments  # the screen lists only the newest
+            found = payments.compute_account(address, sys.maxsize).list_history()  # the screen lists only the newest
             return build_csv(filter_payments(found, self.words, holders, get_label), holders, get_label)
 
         which = f"only the payments with “{clean(self.words, 30)}”. To export all, clear the search"

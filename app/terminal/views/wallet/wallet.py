@@ -23,6 +23,8 @@ from app.base.text import clean, wrap
 from app.run.address_holders import Holders, write_address
 from app.run.faults.healing import heal
 from app.run.payments.fee_estimates import FeeChoice
+from app.run.payments.income import Income
+from app.run.payments.income_words import explain_income
 from app.run.payments.payment import Payment
 from app.run.payments.signing_warnings import IRREVERSIBLE
 from app.run.protocols.finality import get_promise
@@ -251,9 +253,8 @@ class WalletView(Panels, View):
         holders = get_holders(self.app, payments.world)
         self._show_side(accounts, views, account, holders)
         self._show_account(session, account, view, holders)
-        everything = [*self.app.contract_lookup.list_token_payments(account.address), *view.payments]
-        listed = tuple(sorted(everything, key=lambda payment: -payment.time_us))
-        empty = ELSEWHERE if any(view.payments for view in views) else NO_PAYMENTS
+        listed = view.list_history(self.app.contract_lookup.list_token_payments(account.address))
+        empty = ELSEWHERE if any(view.payments or view.balance.confirmed for view in views) else NO_PAYMENTS
         self.history.show_payments(listed, holders, empty, self.size.width)
         self._show_replacing()
         self.fold()
@@ -451,6 +452,8 @@ class WalletView(Panels, View):
             return super().get_chosen()[0] or entity, None
         if self.form.fees.has_focus:
             return entity, FEE
+        if isinstance(row := self.history.get_selected(), Income):
+            return Entity("block", row.block.hash) if self.history.has_focus else entity, explain_income(row)
         if payment is None:
             return entity, None
         world = self.app.payments.world
