@@ -134,7 +134,7 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
             (
                 "blocks",
                 f"{blocks['canonical']} canonical, {blocks['stale']} stale ({100 * blocks['stale_rate']:.2f} % of "
-                f"{blocks['proposed']}), every {_show(blocks['interval_mean_seconds'], 's')}",
+                f"{blocks['proposed']}), growing every {_show(blocks['interval_mean_seconds'], 's')}",
             ),
             ("reorgs", f"{reorgs['count']}, deepest {reorgs['max_depth']}"),
             ("transactions", ", ".join(f"{count} {state}" for state, count in transactions.items())),

@@ -9,6 +9,7 @@ from app.base.commands import name_key
 from app.base.formatting import format_amount, format_clock, join_names, name_maker, plural
 from app.base.models import CaptionView
 from app.run.blocks.heads import get_canonical, get_running_heads
+from app.run.blocks.healings import find_healing
 from app.run.commands.command_words import describe_recorded, find_transaction
 from app.run.faults.side_words import describe_sides
 from app.run.faults.sides import is_disrupted, list_sides
@@ -35,7 +36,7 @@ HOW_TO_STEP: Final = (
 RECENT_COMMANDS: Final = 8
 """Number of commands among which a transaction that has reached a block is still a caption."""
 MAX_RIVALS: Final = 8
-"""Branches searched for the longest one after a partition has healed."""
+"""Branches searched for the longest one among those that end at once."""
 FULL_BLOCKS: Final = 3
 """Number of consecutive full blocks after which the fee is shown."""
 NUMBERS: Final = {2: "Two", 3: "Three", 4: "Four", 5: "Five", 6: "Six"}
@@ -198,7 +199,7 @@ def iter_commands_back(world: World, at_us: TimeUs) -> Iterator[int]:
 
 
 def _find_command(session: Session) -> tuple[int, int | None]:
-    """Return the time and the position of the latest command. A transaction counts again when a block takes it."""
+    """Return the time and the position of the latest command. A transaction counts again at each move."""
     world = session.simulation.world
     at_us = session.cursor_us
     recent = [*islice(iter_commands_back(world, at_us), RECENT_COMMANDS)]
@@ -207,17 +208,22 @@ def _find_command(session: Session) -> tuple[int, int | None]:
     given_us = world.history.records[recent[0]].time_us
     for index in recent:
         if view := find_transaction(world, index, at_us):
-            if view.block is not None and view.block.published_us >= given_us:
-                return view.block.published_us, index
+            if view.moves and view.moves[-1].time_us >= given_us:
+                return view.moves[-1].time_us, index
             break
     return given_us, recent[0]
 
 
 def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: bool, has_open: bool) -> tuple[int, str]:
-    """Return the time and description of the latest fork."""
+    """Return the time and description of the latest fork. A healing goes before the small forks that follow it."""
     head = get_canonical(world, at_us)
     rivals = find_rival_chains(world, at_us, head)
     tip, fork = next(rivals, (head, head))
+    healing = find_healing(world, at_us)
+    if healing is not None and (at_us - healing.over_us < stays_us or tip.published_us <= healing.over_us):
+        is_long = len(healing.undone) > 1
+        time_us = at_us if is_long and at_us - healing.over_us < stays_us else healing.over_us
+        return (time_us, _describe_loss(world, healing.undone)) if is_long or has_short else NOTHING
     if fork is head:
         return NOTHING
     over_us = _find_end(world, tip, fork, head)
@@ -237,10 +243,9 @@ def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: boo
     ended = [(tip, fork), *others]  # several branches may end at once
     tip, fork = max(ended, key=lambda rival: rival[0].height - rival[1].height)
     undone = {record for end, base in ended for record in islice(world.tree.iter_branch(end), end.height - base.height)}
-    if tip.height - fork.height == 1 and not has_short:
-        return NOTHING
-    is_long = tip.height - fork.height > 1 and at_us - over_us < stays_us
-    return at_us if is_long else over_us, _describe_loss(world, tip, fork, undone, at_us)
+    if tip.height - fork.height == 1:
+        return (over_us, _describe_winner(world, fork, at_us)) if has_short else NOTHING
+    return at_us if at_us - over_us < stays_us else over_us, _describe_loss(world, undone)
 
 
 def _find_end(world: World, tip: BlockRecord, fork: BlockRecord, head: BlockRecord) -> TimeUs | None:
@@ -281,26 +286,22 @@ def _name_makers(world: World, blocks: list[BlockRecord]) -> str:
     return join_names([name_maker(world, block) for block in blocks])
 
 
-def _describe_loss(world: World, tip: BlockRecord, fork: BlockRecord, undone: set[BlockRecord], at_us: TimeUs) -> str:
-    """Return what was lost with an abandoned branch. ``undone`` also has the blocks of others that ended with it."""
-    rival, winner = (end.get_ancestor(fork.height + 1) for end in (tip, get_canonical(world, at_us)))
-    lost = tip.height - fork.height
-    healed = [
-        fault.sides
-        for fault in world.faults
-        if fault.sides.any() and fault.since_us <= tip.published_us < fault.until_us
-    ]
-    if lost == 1 and not healed:
-        others = [record for record in _find_first(world, fork, at_us) if record is not winner]
-        names = _name_makers(world, others)
-        kept = f"{name_maker(world, winner)}'s block {winner.height}"
-        end = f"{names}'s is lost" if len(others) == 1 else f"those of {names} are lost"
-        return f"The fork is over: all nodes build on {kept}, and {end}."
-    if lost == 1 and all(sides[winner.origin] == sides[rival.origin] for sides in healed):
-        return "All nodes follow one chain again."
+def _describe_winner(world: World, fork: BlockRecord, at_us: TimeUs) -> str:
+    """Return how a fork of one block has ended."""
+    winner = get_canonical(world, at_us).get_ancestor(fork.height + 1)
+    others = [record for record in _find_first(world, fork, at_us) if record is not winner]
+    names = _name_makers(world, others)
+    kept = f"{name_maker(world, winner)}'s block {winner.height}"
+    end = f"{names}'s is lost" if len(others) == 1 else f"those of {names} are lost"
+    return f"The fork is over: all nodes build on {kept}, and {end}."
+
+
+def _describe_loss(world: World, undone: set[BlockRecord]) -> str:
+    """Return what was lost with the blocks of abandoned branches."""
+    tips = undone - {record.parent for record in undone}
     made = [world.ledger.execution(record.hash) for record in undone]
     coins = format_amount(sum(execution.subsidy + execution.tips for execution in made), world.setup.ledger, 1)
-    which, pronoun = ("other one is", "it") if len(undone) == lost else ("others are", "they")
+    which, pronoun = ("other one is", "it") if len(tips) == 1 else ("others are", "they")
     return (
         f"All nodes follow one chain again. The {which} lost: {plural(len(undone), 'block is', 'blocks are')} undone, "
         f"the {coins} coins earned there are gone, and payments that only {pronoun} had wait again."

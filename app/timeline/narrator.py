@@ -9,7 +9,7 @@ from app.run.actions.language import Plan, parse_actions
 from app.run.advice import explain_mistake
 from app.run.commands.command_words import describe_recorded, find_transaction
 from app.run.faults.liveness import is_halted
-from app.run.payments.transaction_view import State
+from app.run.payments.transaction_view import Submission, TransactionView, TransactionViews
 from app.run.session import Session
 from app.timeline.captions import RunCaption, choose_caption, iter_commands_back
 from app.timeline.headlines import find_shown_story, read_milestones
@@ -40,8 +40,8 @@ class Narrator:
         self._plans: list[tuple[TimeUs, Plan]] = []
         self._latest = next(iter_commands_back(session.simulation.world, TimeUs(session.cursor_us - 1)), -1)
         """Position in the history of the latest command that was told."""
-        self._waiting: dict[int, State] = {}
-        """The state last told of each transaction that is still waiting, by the position of its command."""
+        self._told: dict[int, tuple[Submission, object]] = {}
+        """Each transaction and its last news, by the position of its command. Even a final one may be undone."""
         self._caption = RunCaption("")
         self._height = 0
         """The caption and the height of the newest block, a second ago."""
@@ -123,19 +123,22 @@ class Narrator:
         self._milestones.update(milestone.key for milestone in milestones or ())
 
     def _iter_commands(self, at_us: TimeUs) -> Iterator[tuple[TimeUs, str]]:
-        """Yield each new command, and each transaction again when its state changes."""
+        """Yield each new command, and each transaction again when its node has news of it."""
         world = self.session.simulation.world
         new = [*takewhile(lambda index: index > self._latest, iter_commands_back(world, at_us))]
         self._latest = max(new, default=self._latest)
         if any(world.history.records[index].detail in MARKED for index in new):
             yield from ((at_us, text) for text in self._sum_up(at_us))
-        for index in (*self._waiting, *reversed(new)):
-            view = find_transaction(world, index, at_us)
-            state = self._waiting.pop(index, None)
-            if view is None or view.state != state:
+        views = TransactionViews(world, at_us)
+        for index, (submission, told) in self._told.items():
+            news = _read_news(views.see_from(submission.origin).get(submission))
+            if news != told:
+                self._told[index] = submission, news
                 yield at_us, describe_recorded(self.session, index, at_us)
-            if view is not None and view.is_waiting:
-                self._waiting[index] = view.state
+        for index in reversed(new):
+            if view := find_transaction(world, index, at_us):
+                self._told[index] = view.submission, _read_news(view)
+            yield at_us, describe_recorded(self.session, index, at_us)
 
     def _advance(self, until_us: TimeUs) -> Iterator[str]:
         """Run until a time, perform the actions that are due, and yield the reasons for refusals."""
@@ -149,3 +152,10 @@ class Narrator:
             except ChainroomError as error:
                 yield f"This did not work: {explain_mistake(error)}"
         run.run_until(until_us)
+
+
+def _read_news(view: TransactionView) -> object:
+    """Return what is worth a sentence when it changes. A block that is merely on its way to the node is not."""
+    if view.block is not None:
+        return view.block.index
+    return view.state, len(view.moves), view.block_elsewhere is not None and view.obstacle is not None

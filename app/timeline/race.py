@@ -184,24 +184,26 @@ class Race:
         has_undone = self._has_undone([key])
         sent = self._list_courses([key])
         finished = [course for course in sent if course.final_us < NEVER and not course.is_one_sided]
+        unfinished = [course for course in sent if course.turns[-1].stage not in ("final", "dropped")]
+        followed = format_span(self.runs[0].ahead.now_us - min(course.sent_us for course in sent))
+        limit = f" The forecast ends after {followed}." if unfinished else ""
+        if any(run.is_cut_short for run in self.runs):
+            limit = f" The forecast ends after {followed}, before the fault does."
         if has_undone or len(finished) < len(courses) or _is_sooner_unclear(*finished):
             first, second = (
                 _describe_outcome(course, what, is_contrasted=has_undone)
                 for course, what in zip(courses, (subject, "it"), strict=True)
             )
-            unfinished = [course for course in sent if course.turns[-1].stage not in ("final", "dropped")]
             lead = "Neither finishes: " if len(unfinished) == len(courses) else ""
-            followed_us = self.runs[0].ahead.now_us - min(course.sent_us for course in sent)
-            limit = f" The forecast ends after {format_span(followed_us)}." if unfinished else ""
             return f"{lead}{self.names[0]} {first}; {self.names[1]} {second}.{limit}"
         waits_us = [course.final_us - course.sent_us for course in finished]
         (sooner_us, winner), (later_us, loser) = sorted(zip(waits_us, self.names, strict=True))
         sooner = format_span(sooner_us)
         later = format_span(later_us)
         if sooner == later:
-            return f"Neither undoes {subject}, and both make it final after {sooner}."
+            return f"Neither undoes {subject}, and both make it final after {sooner}.{limit}"
         times = f"after {sooner}, while {loser} takes {later}"
-        return f"Neither undoes {subject}, but {winner} makes it final sooner: {times}."
+        return f"Neither undoes {subject}, but {winner} makes it final sooner: {times}.{limit}"
 
     def _count_blocks(self, at_us: TimeUs) -> str:
         counts = []
@@ -222,6 +224,9 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
         return f"never gets {what}"
     last = course.turns[-1]
     included = next((turn for turn in course.turns if turn.stage in ("in a block", "final")), None)
+    is_canonical = course.state in ("confirmed", "final", "failed")
+    if included is None and is_canonical:
+        return f"puts {what} in a block, but not in your node's chain"
     if included is None and last.stage == "dropped":
         return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block has it"
     if included is None:
@@ -230,14 +235,16 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     paid = f"puts {what} in a block after {wait}"
     if course.is_undone:
         return f"{paid} but undoes it{' for good' if last.stage == 'dropped' else ''}"
+    if not is_canonical:
+        return f"{paid} but only on your node's own branch"
     if last.stage == "final" and course.is_one_sided:
         return f"makes {what} final after {format_span(last.at_us - course.sent_us)}, but not for all nodes"
     if last.stage == "final" and is_contrasted:
         return f"makes {what} wait {wait} and never takes it back"
     if last.stage == "final":
         return f"makes {what} final after {format_span(last.at_us - course.sent_us)}"
-    if course.state not in ("confirmed", "failed"):
-        return f"{paid} but only on your node's own branch"
+    if course.state == "final":
+        return f"{paid} but makes it final only for other nodes"
     return f"{paid} but doesn't make it final"
 
 

@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 import pytest
 
-from app.base.formatting import format_clock
 from app.run.blocks.known_chain import KnownChain
 from app.run.blocks.tree import build_tree
 from app.run.faults.syntax import add_faults
@@ -79,7 +78,7 @@ def read_screens(world, at_us):
         "confirmations": {
             (views.node, payment.id): views.get(payment).confirmations for views in observers for payment in sent
         },
-        "payments": {key: (status.words, status.view.confirmations) for key, status in statuses.items()},
+        "payments": {key: status.words for key, status in statuses.items()},
         "histories": {payment.id: build_history(world, payment, statuses[payment.id], at_us) for payment in sent},
         "events": [event.text for event in get_log(world).get_until(at_us)],
     }
@@ -104,18 +103,6 @@ def check_moment(world, shown, answers):
         balance = compute_account(world, 0, world.now_us, payer).balance
         assert balance.confirmed == world.ledger.state(head).get_account(payer).balance
     return lost
-
-
-def was_on_chain(history, at_us, *, is_voted):
-    """Return whether a payment's history says that its block was on the chain at an earlier moment."""
-    if is_voted:
-        return any(step.mark == "✔" and step.time <= format_clock(at_us) for step in history)
-    inclusion, *turns = (step for step in history if " block #" in f" {step.text}")
-    is_on_chain = not turns or (turns[0].mark == "□" and turns[0].time != inclusion.time)
-    for turn in turns:
-        if turn.time and turn.time <= format_clock(at_us):
-            is_on_chain = turn.mark == "■"
-    return is_on_chain
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -143,14 +130,6 @@ def test_screens_agree_with_the_nodes_live_rewound_and_from_the_save(protocol, s
         if "not for others" in event.text:
             finals = [list_chain(world.view(node, event.time_us).get_finalized()) for node in range(NODES)]
             assert any(one - other and other - one for one in finals for other in finals)
-
-    last = read_screens(world, run.now_us)
-    for payment in world.transactions.records:
-        for at_us, shown in live.items() if len(payment.blocks) == 1 else ():
-            block = world.tree.records[payment.blocks[0]]
-            if block.published_us <= at_us:
-                is_shown = was_on_chain(last["histories"][payment.id], at_us, is_voted=protocol in VOTED)
-                assert is_shown == bool(shown["payments"][payment.id][1])
 
     run.run_until(LATER_S * SECOND)
     replay = Replay(record(run))

@@ -38,15 +38,24 @@ class _Siblings:
 
     def __init__(self) -> None:
         self.by_height: dict[int, list[BlockRecord]] = {}
+        self.contested: list[BlockRecord] = []
         self._count = 0
 
     def update(self, world: World) -> None:
         for record in world.tree.records[self._count :]:
-            self.by_height.setdefault(record.height, []).append(record)
+            siblings = self.by_height.setdefault(record.height, [])
+            if siblings:
+                self.contested += [record] if len(siblings) > 1 else [siblings[0], record]
+            siblings.append(record)
         self._count = len(world.tree.records)
 
 
 _get_siblings = per_world(_Siblings, _Siblings.update)
+
+
+def get_contested(world: World) -> list[BlockRecord]:
+    """Return the blocks that share their height with another."""
+    return _get_siblings(world).contested
 
 
 def get_letter(world: World, record: BlockRecord, at_us: TimeUs) -> str:

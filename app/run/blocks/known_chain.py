@@ -16,7 +16,14 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial
 from typing import Literal, NamedTuple
 
-from app.run.blocks.heads import get_canonical, get_finalized, get_node_finalized, get_node_head, get_running_heads
+from app.run.blocks.heads import (
+    get_canonical,
+    get_contested,
+    get_finalized,
+    get_node_finalized,
+    get_node_head,
+    get_running_heads,
+)
 from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from chain.consensus.base import Finality
@@ -69,7 +76,7 @@ class KnownChain:
 
     def knows(self, record: BlockRecord) -> bool:
         """Return whether the observer has a block."""
-        return self._get_known_us(record) <= self.at_us
+        return self.get_known_us(record) <= self.at_us
 
     def is_on_chain(self, record: BlockRecord) -> bool:
         """Return whether a block is on the observer's chain, final or not."""
@@ -164,11 +171,9 @@ class KnownChain:
         The side that is off the chain now can only have led from the arrival of one of its blocks or, under proof of
         stake, from the start of a slot, when new votes count. Between two such moments, the lead changes at most once.
         """
-        is_on_chain = self.is_on_chain(record)
-        roots = [rival for rival in self._list_at(record.height) if rival is not record] if is_on_chain else [record]
-        arrivals_us = [self._get_known_us(block) for block in (record, *roots, *self._iter_descendants(roots))]
-        first_us = arrivals_us[0]
-        changes_us = [*arrivals_us, *(self._list_slots(first_us, max(arrivals_us)) if roots else ())]
+        first_us = self.get_known_us(record)
+        arrivals_us = [self.get_known_us(block) for block in self._list_deciding(record)]
+        changes_us = [first_us, *arrivals_us, *(self._list_slots(first_us, max(arrivals_us)) if arrivals_us else ())]
         moments_us = {self.at_us, *changes_us, *(change_us - 1 for change_us in changes_us)}
         turns = []
         earlier_us = first_us - 1
@@ -181,6 +186,18 @@ class KnownChain:
                 turns.append(Turn(turned_us, was_on_chain))
             earlier_us = time_us
         return turns
+
+    def _list_deciding(self, record: BlockRecord) -> list[BlockRecord]:
+        """Return the known blocks that may have given a block another fate than it has now.
+
+        Lower ones count too, because a shorter branch can be heavier, or have more votes.
+        """
+        if self.is_on_chain(record):
+            roots = [rival for rival in self._list_at(record.height) if rival is not record]
+        else:
+            roots = [self.world.tree.records[min(self._trace([record]))]]
+        lower = (block for block in get_contested(self.world) if block.height < record.height)
+        return [*filter(self.knows, (*lower, *roots, *self._iter_descendants(roots)))]
 
     def _list_slots(self, first_us: int, last_us: int) -> list[int]:
         """Return the starts of the slots between two blocks, and of those in which the later one gets its votes."""
@@ -202,7 +219,8 @@ class KnownChain:
 
         return self._search(("final", record.index), is_final, self.list_turns(record)[-1].time_us, self.at_us)
 
-    def _get_known_us(self, record: BlockRecord) -> int:
+    def get_known_us(self, record: BlockRecord) -> int:
+        """Return when a block reaches the observer."""
         return record.published_us if self.node is None else record.get_known_us(NodeId(self.node))
 
     def _find_head(self, time_us: TimeUs) -> BlockRecord:

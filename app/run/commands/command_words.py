@@ -14,8 +14,16 @@ from app.run.address_holders import Holders
 from app.run.commands.command_sentences import ENDINGS, choose_sentences
 from app.run.faults.fault_words import NameNode, describe_fault, is_link, list_locations, name_location, name_nodes
 from app.run.payments.action_words import describe_action
-from app.run.payments.transaction_view import TransactionView, TransactionViews
-from app.run.payments.transaction_words import YOU, describe_deed, describe_reason
+from app.run.payments.transaction_view import TransactionView, TransactionViews, find_submission
+from app.run.payments.transaction_words import (
+    YOU,
+    describe_deed,
+    describe_difference,
+    describe_reason,
+    name_own_node,
+    name_place,
+    number_block,
+)
 from app.run.session import Session
 from chain.adversary.behaviours import BEHAVIOURS
 from chain.consensus.mining import HashingAgent
@@ -69,11 +77,12 @@ def name_command(world: World, command: c.Command, name: NameNode | None = None)
 
 
 def find_transaction(world: World, index: int, at_us: TimeUs) -> TransactionView | None:
-    """Return the transaction that the command at a position in the history has submitted, if it is that kind."""
+    """Return the transaction that the command at a position in the history has submitted, as its node sees it."""
     records = world.history.records
     if not isinstance(world.history.commands[index], c.SubmitTransaction) or index + 1 == len(records):
         return None
-    return TransactionViews(world, at_us).find(Hash(records[index + 1].subject))
+    submission = find_submission(world, Hash(records[index + 1].subject), at_us)
+    return None if submission is None else TransactionViews(world, at_us, submission.origin).get(submission)
 
 
 # Who -------------------------------------------------------------------------------------------------------------
@@ -140,16 +149,27 @@ def _describe_transaction(session: Session, index: int, view: TransactionView) -
     world = session.simulation.world
     learner = _find_learner(session) if session.is_lesson else None
     holders = Holders(world, {learner: "you"} if learner else {})
-    deed = to_sentence(describe_deed(view, holders, _name_signer(session, index, view.sender)))
+    who = _name_signer(session, index, view.sender)
+    is_yours = bool(who)
+    sentences = [to_sentence(describe_deed(view, holders, who))]
+    if left := view.left_block:
+        node = name_own_node(view, is_yours=is_yours)
+        sentences.append(f"Block {number_block(view, left)} had it, but {node} has left that block.")
+    if view.block is None:
+        sentences.append(describe_difference(view, is_yours=is_yours))
+    elif not view.has_failed or view.side or left:
+        sentences.append(f"It is in block {name_place(view, is_yours=is_yours)}.")
+    return " ".join(filter(None, (*sentences, _describe_trouble(world, view))))
+
+
+def _describe_trouble(world: World, view: TransactionView) -> str:
     if view.receipt is None:
-        return f"{deed} {describe_reason(view.ending or view.obstacle, world)}".rstrip()
-    if not view.has_failed:
-        return f"{deed} It is in block {view.height}."
+        return describe_reason(view.trouble, world)
     gas = view.receipt.gas_used
-    if gas == view.signed.transaction.gas_limit:
+    if view.has_failed and gas == view.signed.transaction.gas_limit:
         limit = world.setup.ledger.gas_limit
-        return f"{deed} It used all of its {gas} gas, and only the fee was paid. A block holds {limit} gas."
-    return f"{deed} {describe_reason(view.ending, world)}"
+        return f"It used all of its {gas} gas, and only the fee was paid. A block holds {limit} gas."
+    return describe_reason(view.ending, world)
 
 
 def _describe_ending(world: World, fault: c.FaultCommand) -> str:

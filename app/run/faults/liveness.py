@@ -95,7 +95,7 @@ class Liveness:
         may_lose = side.needed == 1 and side.present <= SAFE_SHARE * running.present
         if side.present < running.present and (side.present < side.needed or may_lose):
             return self.find_separation(node)
-        return self._find_silence()
+        return self._find_silence(node)
 
     def find_separation(self, node: int) -> Partitioned:
         """Return a node's side of a partition."""
@@ -118,11 +118,15 @@ class Liveness:
             is_even=len(set(self.holdings.values())) == 1,
         )
 
-    def _find_silence(self) -> Halted | None:
+    def _find_silence(self, node: int) -> Halted | None:
         rules = self._world.consensus.rules
         if isinstance(rules, HashingRules):  # a miner's wait has no memory, so no block is ever overdue
             return None
-        silence_us = self._at_us - self._head.published_us
+        latest_us = self._head.published_us
+        canonical = get_canonical(self._world, self._at_us)
+        if self.is_any_connected(node, canonical.known_us <= self._at_us):  # the node may only have to catch up
+            latest_us = max(latest_us, canonical.published_us)
+        silence_us = self._at_us - latest_us
         return Halted(silence_us) if silence_us > HALTED_INTERVALS * rules.interval_us else None
 
     def is_halted(self) -> bool:

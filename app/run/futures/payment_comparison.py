@@ -10,25 +10,28 @@ from collections.abc import Generator, Iterator
 from itertools import count
 from typing import Final, Literal, NamedTuple
 
-from app.run.blocks.heads import get_canonical, get_node_head
+from app.base.formatting import format_span
+from app.run.blocks.heads import get_node_head
 from app.run.faults.sides import list_sides
 from app.run.futures.switching import PATIENCE_BLOCKS, advance, get_patience_us
-from app.run.payments.transaction_view import State, TransactionView, TransactionViews
+from app.run.payments.transaction_view import Move, State, TransactionView, TransactionViews
 from app.run.payments.transaction_words import describe_reason
 from chain.ledger.actions import Action, Transfer
 from chain.ledger.transaction import decode_transaction
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation import commands as c
-from chain.simulation.facts import is_ancestor, is_included, is_never_final
+from chain.simulation.facts import is_included, is_never_final
 from chain.simulation.fault_kinds import HEAD_START_US
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
-from chain.units import NEVER, Address, Hash, NodeId, TimeUs, parse_span
+from chain.units import HOUR, NEVER, Address, Hash, NodeId, TimeUs, parse_span
 
 MAX_PAYMENTS: Final = 20
 """Only the latest ones are compared."""
 SETTLING_STEPS: Final = 12
 """Steps of about a block interval in which the nodes agree on one chain again after a fault."""
+HORIZON_US: Final = HOUR
+"""A fault that ends later than this from now is treated as lasting, unless blocks are so slow that an hour is short."""
 REPAIRS: Final = (c.Heal, c.StartNode, c.ReconnectNode, c.OpenLink, c.SetLag, c.SetLinkLag, c.TurnByzantine)
 """The commands with which a scenario can end a fault."""
 PaymentKey = tuple[bytes, int, int]
@@ -56,7 +59,7 @@ class PaymentCourse(NamedTuple):
     reason: str
     """Why no block has it."""
     turns: tuple[Turn, ...]
-    """It is in a block while the canonical chain or that of its own node has it, as either side of a cut does."""
+    """As its own node lives them."""
     is_one_sided: bool = False
     """Whether the network is still split in the end, and running nodes lack it."""
 
@@ -81,56 +84,63 @@ class RunCourse(NamedTuple):
     """A copy that has run on to the end of the forecast, which is the same for all compared runs."""
     payments: dict[PaymentKey, PaymentCourse]
 
+    @property
+    def is_cut_short(self) -> bool:
+        """Whether a fault is due to end after the forecast."""
+        return any(time_us > self.ahead.now_us for time_us in _list_changes(self.ahead))
 
-def compare_runs(*runs: Simulation) -> Generator[None, None, list[RunCourse]]:
-    """Return the courses of runs, all read at the same moment. Pauses every few milliseconds."""
+
+def compare_runs(*runs: Simulation) -> Generator[str | None, None, list[RunCourse]]:
+    """Return the courses of runs, all read at the same moment. Pauses often, at times with its progress."""
     courses = list[RunCourse]()
     for run in runs:
         ahead = run.copy()
         ahead.feed([])  # the rest of a recording would reach only one of the runs
         latest = list(_iter_sent(ahead.world))[-2 * MAX_PAYMENTS :]  # the other run may have fewer
         courses.append(RunCourse(run.now_us, ahead, dict(latest)))
-        yield
+        yield None
     yield from _run_ahead(courses)
     for course in courses:
         world = course.ahead.world
         for key, record in _get_accepted(course).items():
             view = TransactionViews(world, world.now_us).get(record)
-            turns = yield from _list_turns(world, record, _find_settled_us(view))
+            turns = yield from _list_turns(world, record, view.at_node.moves)
             course.payments[key] = course.payments[key]._replace(
                 state=view.state,
-                reason=describe_reason(view.trouble, world),
+                reason=describe_reason(view.at_node.trouble, world),
                 turns=turns,
                 is_one_sided=_is_one_sided(world, record),
             )
     return courses
 
 
-def follow_payments(simulation: Simulation) -> Generator[None, None, RunCourse]:
+def follow_payments(simulation: Simulation) -> Generator[str | None, None, RunCourse]:
     """Return the course of one run's payments."""
     return (yield from compare_runs(simulation))[0]
 
 
-def _run_ahead(courses: list[RunCourse]) -> Iterator[None]:
-    """Run the copies side by side: past every fault that is known to end, and then while a payment is open."""
+def _run_ahead(courses: list[RunCourse]) -> Iterator[str | None]:
+    """Run the copies side by side: past every fault that ends within the horizon, and then while a payment is open."""
     patience_us = max(get_patience_us(course.ahead) for course in courses)
     step_us = patience_us // PATIENCE_BLOCKS
     start_us = max(course.now_us for course in courses)
+    horizon_us = start_us + max(HORIZON_US, patience_us)
     for at_us in count(start_us, step_us):
         views = list[TransactionView]()
         for course in courses:
             yield from advance(course.ahead, at_us)
             views += map(TransactionViews(course.ahead.world, TimeUs(at_us)).get, _get_accepted(course).values())
-        calm_us = max(_find_last_change_us(course.ahead) for course in courses)
+        changes_us = (time_us for course in courses for time_us in _list_changes(course.ahead))
+        calm_us = max((time_us for time_us in changes_us if time_us <= horizon_us), default=0)
         if not views or at_us >= max(start_us, calm_us) + patience_us:
             return
-        if at_us >= calm_us + SETTLING_STEPS * step_us and not any(map(_is_open, views)):
+        if at_us >= calm_us + SETTLING_STEPS * step_us and not any(_is_open(view.at_node) for view in views):
             return
-        yield
+        yield f"Following your payments … {format_span(at_us + step_us - start_us)} ahead"
 
 
-def _find_last_change_us(simulation: Simulation) -> int:
-    """Return the last time at which a command is given or a fault ends, as far as the run knows."""
+def _list_changes(simulation: Simulation) -> list[int]:
+    """Return when the last command is given and when faults end, as far as the run knows."""
     world = simulation.world
     times_us: list[int] = [entry.time_us for entry in simulation.log[-1:]]
     times_us += [time_us for time_us, command in world.setup.events if isinstance(command, REPAIRS)]
@@ -142,22 +152,13 @@ def _find_last_change_us(simulation: Simulation) -> int:
             times_us.append(fault.since_us + parse_span(fault.command.after) + HEAD_START_US)
         elif isinstance(fault.command, c.PassingFault) and fault.command.duration:
             times_us.append(fault.since_us + parse_span(fault.command.duration))
-    return max(times_us, default=0)
+    return times_us
 
 
 def _get_accepted(course: RunCourse) -> dict[PaymentKey, TransactionRecord]:
     transactions = course.ahead.world.transactions
     sent = {key: transactions.get(payment.id) for key, payment in course.payments.items() if payment.state != "refused"}
     return {key: record for key, record in sent.items() if record is not None}
-
-
-def _find_settled_us(view: TransactionView) -> int:
-    """Return a time after which nothing happens to a payment. Being final isn't enough while a rival branch grows."""
-    world = view.observer.world
-    if view.block is None or view.final_us is None:
-        return world.now_us
-    later = world.tree.records[world.tree.count_published(TimeUs(view.final_us)) :]
-    return view.final_us if all(is_ancestor(world, view.block, block) for block in later) else world.now_us
 
 
 def _is_one_sided(world: World, record: TransactionRecord) -> bool:
@@ -200,14 +201,13 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
         seen[name] += 1
 
 
-def _list_turns(world: World, record: TransactionRecord, end_us: int) -> Generator[None, None, tuple[Turn, ...]]:
-    """Sample a payment whenever a block appears or reaches its node, and search between samples that differ."""
-    blocks = world.tree.records[_find_first_rival(world, record) : world.tree.count_published(TimeUs(end_us))]
-    samples_us = {time_us for block in blocks for time_us in (block.published_us, block.get_known_us(record.origin))}
+def _list_turns(world: World, record: TransactionRecord, moves: list[Move]) -> Generator[None, None, tuple[Turn, ...]]:
+    """Sample a payment on both sides of each move at its node, and search between samples that differ."""
+    samples_us = {world.now_us, *(time_us for move in moves for time_us in (move.time_us - 1, move.time_us))}
     turns = [Turn(record.submitted_us, "waiting")]
     seen: Stage = "waiting"
     before_us: int = record.submitted_us
-    for sample_us in sorted(time_us for time_us in (*samples_us, end_us) if time_us <= end_us):
+    for sample_us in sorted(time_us for time_us in samples_us if time_us >= record.submitted_us):
         while _find_stage(world, record, sample_us) != seen:
             before_us = _find_change(world, record, range(before_us, sample_us + 1), seen)
             seen = _find_stage(world, record, before_us)
@@ -217,27 +217,17 @@ def _list_turns(world: World, record: TransactionRecord, end_us: int) -> Generat
     return tuple(turns)
 
 
-def _find_first_rival(world: World, record: TransactionRecord) -> int:
-    """Return the index from which blocks can matter to a payment. Those that undo it may be older than its own."""
-    if not record.blocks:
-        return len(world.tree.records)
-    head = get_canonical(world, world.now_us)
-    branch = world.tree.iter_branch(world.tree.records[min(record.blocks)])
-    return next(block.index for block in branch if is_ancestor(world, block, head))
-
-
 def _find_change(world: World, record: TransactionRecord, times_us: range, stage: Stage) -> int:
     """Return when a payment leaves a stage. At the last of these times, it has."""
     return times_us[bisect_left(times_us, True, key=lambda time_us: _find_stage(world, record, time_us) != stage)]
 
 
 def _find_stage(world: World, record: TransactionRecord, at_us: int) -> Stage:
-    """Return a payment's stage at a time, without regard to what came before."""
-    view = TransactionViews(world, TimeUs(at_us)).get(record)
+    """Return a payment's stage at its node at a time, without regard to what came before."""
+    view = TransactionViews(world, TimeUs(at_us), record.origin).get(record)
     if view.standing == "final":
         return "final"
-    own = TransactionViews(world, TimeUs(at_us), record.origin).get(record)
-    if own.block is not None or (view.block is not None and not own.is_undone):
+    if view.block is not None:
         return "in a block"
     return "dropped" if view.is_void else "waiting"
 

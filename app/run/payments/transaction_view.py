@@ -17,8 +17,10 @@ Making a view costs a few lookups. Everything else is computed when it is asked 
 from collections.abc import Mapping
 from functools import cached_property
 from itertools import count
-from typing import Literal
+from typing import Literal, NamedTuple
 
+import numpy as np
+import numpy.typing as npt
 from msgspec import Struct
 
 from app.run import reasons
@@ -28,7 +30,7 @@ from app.run.blocks.index import get_including_block, get_index, get_submitted
 from app.run.blocks.known_chain import KnownChain
 from app.run.blocks.movements import AssetMovement, get_coin_changes, has_run_code, read_token_movement, trace_coins
 from app.run.cache import per_world
-from app.run.faults.liveness import Liveness, get_interval_us
+from app.run.faults.liveness import Liveness, get_groups, get_interval_us
 from app.run.payments.refusals import RefusedTransaction, list_refused
 from app.run.payments.token_approvals import Approval, read_approval
 from chain.consensus.block_tree import BlockRecord
@@ -44,11 +46,21 @@ from chain.units import Address, Hash, NodeId, TimeUs
 Standing = Literal["final", "confirmed", "pending", "queued", "replaced", "expired"]
 """How far a published transaction has come, whatever its code did."""
 State = Standing | Literal["failed", "refused"]
+SideStanding = Literal["split", "forked", "behind"]
+"""A node's block is canonical but can't reach all nodes, or it is on another branch, which may be lighter."""
 Submission = TransactionRecord | RefusedTransaction
 Turn = reasons.NextBlock | reasons.Outbid | reasons.CrowdedOut
 
 _positions = per_world(dict[tuple[int, Hash], int])
 """Positions of transactions in blocks, by the block's index."""
+
+
+class Move(NamedTuple):
+    """A block with a transaction joins the observer's chain, or leaves it."""
+
+    time_us: TimeUs
+    is_joining: bool
+    block: BlockRecord
 
 
 class TransactionView(Struct, frozen=True, dict=True, eq=False):
@@ -157,21 +169,62 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
         """Whether the lost block was a proposal that never got decided, and so was in nobody's chain."""
         return self.lost_block is not None and not self.observer.known.has_joined(self.lost_block)
 
-    @property
-    def is_undone(self) -> bool:
-        """Whether a reorg took it out of a chain that the observer or its own node had followed."""
-        lost = self.lost_block
-        if lost is None or self.block is not None or self.was_only_proposed:
-            return False
-        observers = [self.observer.known]
-        if self.observer.node is None:
-            observers.append(KnownChain(self.observer.world, self.observer.at_us, self.submission.origin))
-        return any(known.list_turns(lost) for known in observers)
-
     def _list_other_blocks(self) -> list[BlockRecord]:
         indices = () if self.record is None else self.record.blocks
         blocks = (self.observer.world.tree.records[index] for index in reversed(indices))
         return [block for block in blocks if block is not self.block and self.observer.known.knows(block)]
+
+    # As its node lived it --------------------------------------------------------------------------------------------
+
+    @property
+    def node(self) -> NodeId:
+        """Its node: the observer or, on the canonical chain, the one that it was submitted to."""
+        return self.submission.origin if self.observer.node is None else self.observer.node
+
+    @property
+    def at_node(self) -> "TransactionView":
+        return self._see_from(self.node)
+
+    @property
+    def in_network(self) -> "TransactionView":
+        return self._see_from(None)
+
+    def _see_from(self, node: NodeId | None) -> "TransactionView":
+        return self if node == self.observer.node else self.observer.see_from(node).get(self.submission)
+
+    @cached_property
+    def moves(self) -> list[Move]:
+        """Each time that a block with it joined or left the observer's chain, in order."""
+        known = self.observer.known
+        blocks = filter(None, (self.block, *self._list_other_blocks()))
+        moves = (Move(turn.time_us, turn.is_on_chain, block) for block in blocks for turn in known.list_turns(block))
+        return sorted(moves, key=lambda move: (move.time_us, move.is_joining))
+
+    @property
+    def left_block(self) -> BlockRecord | None:
+        """The last block with it that its node has left, and not returned to. Other nodes may still follow it."""
+        own = self.at_node
+        return next((move.block for move in reversed(own.moves) if move.block is not own.block), None)
+
+    @property
+    def is_undone(self) -> bool:
+        """Whether its node has left the block that had it, and no other block has taken it since."""
+        return self.block is None and self.at_node.block is None and self.left_block is not None
+
+    @property
+    def block_elsewhere(self) -> BlockRecord | None:
+        """The canonical block that has it, while the chain of its node has none."""
+        return self.in_network.block if self.at_node.block is None else None
+
+    @property
+    def side(self) -> SideStanding | None:
+        """How the observing node stands, if its chain has it in a block that the rest of the network doesn't share."""
+        observer = self.observer
+        if self.block is None or observer.node is None:
+            return None
+        if self.block.height > observer.shared_height:
+            return "behind" if observer.head.weight < observer.see_from(None).head.weight else "forked"
+        return "split" if (self.block.known_us[observer.unreachable] > observer.at_us).any() else None
 
     # What it cost and moved ------------------------------------------------------------------------------------------
 
@@ -294,6 +347,26 @@ class TransactionViews:
         self.head = self.known.head
         self._sent: dict[tuple[NodeId, Address], tuple[NodeMempool, Mapping[Hash, Standing]]] = {}
         self._queues: dict[NodeId, dict[Hash, Turn]] = {}
+        self._others: dict[NodeId | None, TransactionViews] = {}
+
+    def see_from(self, node: NodeId | None) -> "TransactionViews":
+        """Return the views of another observer at the same moment."""
+        if node not in self._others:
+            self._others[node] = TransactionViews(self.world, self.at_us, node)
+        return self._others[node]
+
+    @cached_property
+    def shared_height(self) -> int:
+        """That of the last block of the observer's chain that is canonical."""
+        return self.world.tree.get_fork_point(self.head, self.see_from(None).head).height
+
+    @cached_property
+    def unreachable(self) -> npt.NDArray[np.intp]:
+        """The running nodes from which the observing node is cut off."""
+        assert self.node is not None
+        groups = get_groups(self.world, self.at_us)
+        running = self.world.network.links.get_online(self.at_us)
+        return np.extract(groups[running] != groups[self.node], running)
 
     def get(self, submission: Submission) -> TransactionView:
         """Return the view of a transaction that was submitted by now."""

@@ -16,10 +16,11 @@ from app.base.models import Explanation, Tone
 from app.base.text import clean
 from app.run import reasons
 from app.run.address_holders import Holders
-from app.run.blocks.heads import get_letter
+from app.run.blocks.heads import get_letter, name_block
 from app.run.faults.side_words import describe_turnout, name_holders, name_needed, name_present
 from app.run.payments.action_words import describe_action
-from app.run.payments.transaction_view import State, TransactionView, TransactionViews
+from app.run.payments.transaction_view import SideStanding, State, TransactionView, TransactionViews
+from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.ledger.actions import Batch, Call, Create, Deposit, Exit, Transfer, Vote
 from chain.simulation.world import World
@@ -86,6 +87,10 @@ def describe_deed(view: TransactionView, holders: Holders, who: str = "", functi
         "coins": format_coins(action.amount, holders.ledger),
     }
     done, deed = (template.format(**values) for template in _DEEDS[_classify(view)])
+    if view.is_waiting and view.is_undone:
+        return f"{deed} is undone, and waits again"
+    if view.is_waiting and (view.undecided_block or view.block_elsewhere):
+        return f"{deed} is not confirmed yet"
     return _OUTCOMES[view.state].format(deed=deed) if view.state in _OUTCOMES else done
 
 
@@ -117,6 +122,66 @@ def _classify(view: TransactionView) -> str:
             return "paid call" if value else "call"
         case action:
             return {Create: "creation", Vote: "vote", Deposit: "deposit", Exit: "exit"}.get(type(action), "other")
+
+
+# Where ---------------------------------------------------------------------------------------------------------------
+
+_SIDES: Final[dict[SideStanding | None, str]] = {
+    None: "",
+    "split": " on {whose} side",
+    "forked": " on {whose} side of a fork",
+    "behind": " on {whose} side, which is behind",
+}
+
+
+def name_own_node(view: TransactionView, *, is_yours: bool) -> str:
+    """Return what to call a transaction's node: ``your node``, or ``n03``."""
+    return "your node" if is_yours else _name(view.observer.world, view.node)
+
+
+def number_block(view: TransactionView, block: BlockRecord) -> str:
+    """Return one of a transaction's blocks: ``14`` on the canonical chain, and ``14′`` beside it."""
+    observer = view.observer
+    if observer.see_from(None).known.is_on_chain(block):
+        return str(block.height)
+    return name_block(observer.world, block, observer.at_us).removeprefix("#")
+
+
+def name_place(view: TransactionView, *, is_yours: bool) -> str:
+    """Return its block's number, and its side if the network differs: ``14′ on your side, which is behind``."""
+    assert view.block is not None
+    if view.side is None:
+        return str(view.height)
+    whose = "your" if is_yours else f"{_name(view.observer.world, view.node)}'s"
+    return number_block(view, view.block) + _SIDES[view.side].format(whose=whose)
+
+
+def name_difference(view: TransactionView, *, is_brief: bool = False) -> str:
+    """Return where a payment is, for a row of the user's wallet; nothing if her node and the network agree."""
+    if view.block is None:
+        elsewhere = view.block_elsewhere if view.trouble else None  # otherwise, that block is about to arrive
+        return "" if elsewhere is None else f"in block {elsewhere.height} elsewhere"
+    if view.side is None:
+        return ""
+    if is_brief:
+        return "your side is behind" if view.side == "behind" else "on your side only"
+    return f"block {name_place(view, is_yours=True)}"
+
+
+def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str:
+    """Return what the rest of the network makes of a transaction, if that differs from its node's view."""
+    own = view.at_node
+    network = view.in_network
+    node = name_own_node(view, is_yours=is_yours)
+    if own.block is network.block:
+        if own.side is not None:
+            return "Nodes beyond the split don't have this block."
+        return "It is already final for other nodes." if network.standing == "final" != own.standing else ""
+    if own.block is None:
+        return f"The main chain has it in block {network.height}, but {node}'s chain doesn't."
+    if network.block is not None:
+        return f"The main chain has it in another block, at height {network.height}."
+    return f"The main chain doesn't have it, so it is undone if {node} switches to that chain."
 
 
 # Why -----------------------------------------------------------------------------------------------------------------
@@ -152,12 +217,20 @@ def name_reason(reason: reasons.Reason) -> str:
 
 def describe_why(view: TransactionView) -> str:
     """Return why a transaction is in its state, after what a reorg did to it; nothing if it has succeeded for good."""
-    reason = describe_reason(view.reason, view.observer.world)
-    if view.block is not None or view.lost_block is None:
+    world = view.observer.world
+    reason = describe_reason(view.reason, world)
+    if view.block is not None:
+        return reason
+    if view.at_node.block is not None:
+        place = name_place(view.at_node, is_yours=False)
+        return f"It is in block #{place}. {describe_reason(view.trouble, world)}".strip()
+    if view.block_elsewhere is not None:
+        return f"{describe_difference(view)} {describe_reason(view.trouble, world)}".strip()
+    if view.lost_block is None:
         return reason
     if view.was_only_proposed:
         return f"It was in a proposal for block #{view.lost_block.height}, which was never decided. {reason}"
-    letter = get_letter(view.observer.world, view.lost_block, view.observer.at_us)
+    letter = get_letter(world, view.lost_block, view.observer.at_us)
     return f"It was in block #{view.lost_block.height}{letter}′, which went stale. {reason}"
 
 

@@ -15,7 +15,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, name_node, shorten_hash
 from app.base.glyphs import get_bar
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Tone
-from app.run.faults.side_words import describe_side, name_course, name_side
+from app.run.faults.side_words import describe_side, format_present, name_course, name_side
 from app.run.faults.sides import GOING, Side, list_sides
 from chain.consensus.base import Topic
 from chain.consensus.block_tree import BlockRecord
@@ -226,7 +226,7 @@ class Board:
         turnout = self.sides[0].turnout
         is_enough = turnout.present >= turnout.needed
         needed = ("needed", format_share(turnout.needed, turnout.total))
-        value = f"{format_share(turnout.present, turnout.total)} of the {turnout.resource}"
+        value = format_present(turnout)
         self.add("running", value, needed, tone="good" if is_enough else "bad", note="" if is_enough else "halted")
 
     def list_members(self, nodes: Sequence[int], build: Callable[[int], Member]) -> None:

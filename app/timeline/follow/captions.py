@@ -10,7 +10,7 @@ from app.run.advice import get_advice
 from app.run.blocks.heads import get_canonical, name_block
 from app.run.blocks.index import get_index
 from app.run.faults.liveness import get_interval_us
-from app.run.payments.transaction_words import describe_deed, describe_why, name_reason
+from app.run.payments.transaction_words import describe_deed, describe_reason, describe_why, name_reason
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import describe_role, get_presentation
 from app.timeline.follow.journey import Journey, Stage, estimate_final_us
@@ -93,7 +93,7 @@ class Captioner:
         title = name_reason(obstacle).capitalize()
         if block is None:
             return Caption(title, "warning", describe_why(self.view), "", (self._count_reached(),))
-        news = f"It is in {self._name(block)}. {describe_why(self.view)}"
+        news = f"It is in {self._name(block)}. {describe_reason(self.view.reason, self.world)}"
         return Caption(title, "warning", news, self._describe_fork(block), self._read_board(self.wording.progress))
 
     def _describe_reorg(self, lost: BlockRecord, gauges: tuple[Gauge, ...]) -> Caption:

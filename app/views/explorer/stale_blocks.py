@@ -14,6 +14,7 @@ from app.base.models import Cell, Column, NamedValue, Table
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import find_stale_blocks, get_index
+from app.run.blocks.known_chain import KnownChain
 from app.views.explorer.model import Listing
 from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord
@@ -54,10 +55,13 @@ def build_stale_blocks(simulation: Simulation, _holders: Holders, at_us: TimeUs)
         )
 
     published = world.tree.count_published(at_us) - 1
+    known = KnownChain(world, at_us)
+    lost = sum(known.get_status(record) == "lost" for record in records)
+    undecided = f" · ◌ {len(records) - lost} undecided" if lost < len(records) else ""
     fields = (
         NamedValue("stale", "off the branch", format_count(len(records)), "stale"),
         NamedValue("published", "published", format_count(published), note="blocks in all"),
-        NamedValue("share", "share", f"{len(records) * 1000 // max(1, published) / 10:.1f} %", note="of all blocks"),
+        NamedValue("share", "share", f"{lost * 1000 // max(1, published) / 10:.1f} %", note="of all blocks are stale"),
     )
     empty = "No stale blocks yet. Partition the network (Network, c) and let both halves find blocks"
     table = Table(
@@ -72,4 +76,4 @@ def build_stale_blocks(simulation: Simulation, _holders: Holders, at_us: TimeUs)
         "If two nodes propose blocks at nearly the same time or in separate partitions, one block stays and the other "
         "goes stale. Its transactions return to the mempools."
     )
-    return Listing(f"□ {plural(len(records), 'block')}", meaning, fields, table)
+    return Listing(f"□ {plural(lost, 'block')}{undecided}", meaning, fields, table)

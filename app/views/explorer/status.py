@@ -12,7 +12,16 @@ from app.run.blocks.heads import get_letter
 from app.run.blocks.index import get_index
 from app.run.blocks.known_chain import KnownChain
 from app.run.payments.transaction_view import TransactionView, TransactionViews
-from app.run.payments.transaction_words import STATE_MARKS, describe_reason, describe_why, name_reason
+from app.run.payments.transaction_words import (
+    STATE_MARKS,
+    describe_difference,
+    describe_reason,
+    describe_why,
+    name_own_node,
+    name_place,
+    name_reason,
+    number_block,
+)
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
 from chain.consensus.block_tree import BlockRecord
@@ -54,7 +63,11 @@ class BlockStatus(NamedTuple):
 
 def get_block_status(world: World, record: BlockRecord, at_us: TimeUs) -> BlockStatus:
     """Return the status of a block."""
-    known = KnownChain(world, at_us)
+    return _read_block_status(KnownChain(world, at_us), record)
+
+
+def _read_block_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
+    world = known.world
     head = known.head
     confirmations = known.count_confirmations(record)
     if not confirmations:
@@ -113,10 +126,11 @@ class Status(NamedTuple):
     """A transaction's view, in the explorer's words."""
 
     view: TransactionView
+    is_yours: bool = False
 
     @property
     def tone(self) -> Tone:
-        return STATE_MARKS[self.view.state][1] if self.view.obstacle is None else "warning"
+        return STATE_MARKS[self.view.state][1] if self.view.obstacle is None and self.view.side is None else "warning"
 
     @property
     def rule(self) -> str:
@@ -129,14 +143,19 @@ class Status(NamedTuple):
         world = view.observer.world
         if view.block is not None:
             where = "failed in block" if view.has_failed else "in block"
-            parts = [f"{where} #{view.height}", get_block_status(world, view.block, view.observer.at_us).words]
+            place = name_place(view, is_yours=self.is_yours)
+            parts = [f"{where} #{place}", _read_block_status(view.observer.known, view.block).words]
+            if view.block_elsewhere is not None:
+                parts.append(f"not in {name_own_node(view, is_yours=self.is_yours)}'s chain")
+        elif view.state == "pending" and view.undecided_block is not None:
+            parts = ["pending", f"in block #{number_block(view, view.undecided_block)}, which is undecided"]
         elif view.state == "pending":
             parts = ["pending", f"seen by {view.nodes_reached} of {plural(world.node_count, 'node')}"]
         elif view.state == "replaced":
             parts = ["replaced: another transaction has its nonce"]
         else:
             parts = [view.state]
-        if view.obstacle is not None:
+        if view.obstacle is not None and view.side is None:
             parts.append(name_reason(view.obstacle))
         if view.is_waiting and view.lost_block is not None:
             outcome = "a proposal that failed" if view.was_only_proposed else "which went stale"
@@ -150,14 +169,23 @@ class Status(NamedTuple):
         view = self.view
         world = view.observer.world
         if view.block is not None:
-            guarantees = get_block_status(world, view.block, view.observer.at_us).meaning
-            return f"{describe_reason(view.trouble, world)} {guarantees}".strip()
-        return f"{describe_why(view)} {_IN_THE_MEMPOOLS}" if view.state == "pending" else describe_why(view)
+            difference = describe_difference(view, is_yours=self.is_yours)
+            is_canonical = view.block is view.in_network.block
+            guarantees = _read_block_status(view.observer.known, view.block).meaning if is_canonical else ""
+            return " ".join(filter(None, (difference, describe_reason(view.trouble, world), guarantees)))
+        is_in_mempools = view.state == "pending" and view.undecided_block is None
+        return f"{describe_why(view)} {_IN_THE_MEMPOOLS}" if is_in_mempools else describe_why(view)
 
     def __str__(self) -> str:
         return f"{STATE_MARKS[self.view.state][0]} {self.words}"
 
 
-def get_status(world: World, record: TransactionRecord, at_us: TimeUs) -> Status:
-    """Return the status of a transaction on the canonical branch."""
-    return Status(TransactionViews(world, at_us).get(record))
+def get_status(world: World, record: TransactionRecord, at_us: TimeUs, *, is_yours: bool = False) -> Status:
+    """Return the status of a transaction in the chain of its node, or else on the canonical branch.
+
+    A node that is switched off counts no confirmations, so the network does that for a block that both have.
+    """
+    network = TransactionViews(world, at_us).get(record)
+    own = network.at_node
+    is_outdated = own.block is network.block and not world.network.links.is_online(record.origin, at_us)
+    return Status(network if own.block is None or is_outdated else own, is_yours)

@@ -28,6 +28,7 @@ from app.run.blocks.private_network import build_commitment_fields
 from app.run.contracts.contracts import Interaction, get_library
 from app.run.payments.action_words import describe_action
 from app.run.payments.refusals import list_refused
+from app.run.payments.transaction_words import number_block
 from app.views.explorer.block import build_nodes_table, build_refused_fields, describe_reach
 from app.views.explorer.contract_tables import build_call_fields, build_event_table
 from app.views.explorer.model import NotThere, Page
@@ -56,7 +57,8 @@ def build_transaction_page(
     record = world.transactions.get(transaction)
     if record is None or record.submitted_us > at_us:
         return _build_refused_page(simulation, holders, transaction, at_us)
-    status = get_status(world, record, at_us)
+    sender = holders.get(record.signed.sender)
+    status = get_status(world, record, at_us, is_yours=sender is not None and sender.kind == "own account")
     view = status.view
     interaction = None
     tables: list[Table[Any]] = []
@@ -99,7 +101,7 @@ def _build_fields(
         fields.append(NamedValue("label", "your label", clean(holders.notes[record.id], 120), "accent"))
     view = status.view
     if view.block is not None:
-        value = f"#{view.block.height} {shorten_hash(view.block.hash)}"
+        value = f"#{number_block(view, view.block)} {shorten_hash(view.block.hash)}"
         note = plural(view.confirmations, "confirmation")
         fields.append(NamedValue("block", "block", value, "accent", note=note, entity=Entity("block", view.block.hash)))
     if interaction is not None and has_run_code(world, interaction.block.hash, record.signed):

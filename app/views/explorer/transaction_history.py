@@ -15,11 +15,10 @@ from app.base.formatting import (
     shorten_hash,
 )
 from app.base.models import Milestone, Tone
-from app.run.blocks.heads import get_canonical, name_block
+from app.run.blocks.heads import name_block
 from app.run.blocks.index import get_index
-from app.run.blocks.known_chain import KnownChain
-from app.run.payments.transaction_view import TransactionView
-from app.run.payments.transaction_words import name_reason
+from app.run.payments.transaction_view import Move, TransactionView, TransactionViews
+from app.run.payments.transaction_words import name_own_node, name_reason
 from app.run.protocols.finality import get_promise
 from app.views.explorer.block import Times
 from app.views.explorer.status import Status
@@ -28,10 +27,10 @@ from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.joining import is_voted
 from chain.simulation.world import World
-from chain.units import TimeUs
+from chain.units import NEVER, TimeUs
 
 Timed = tuple[int, Milestone]
-"""Virtual time and event."""
+"""Virtual time and event. What has yet to happen has the time NEVER."""
 
 
 def build_history(world: World, record: TransactionRecord, status: Status, at_us: TimeUs) -> tuple[Milestone, ...]:
@@ -39,130 +38,111 @@ def build_history(world: World, record: TransactionRecord, status: Status, at_us
     start_us = record.submitted_us
     origin = Milestone("●", format_clock(start_us), f"submitted to {name_node(world, record.origin)}", "strong")
     reach = _list_reach(record.spread.arrival, start_us, at_us)
-    blocks = _list_blocks(world, record, at_us)
-    return (origin, *reach, *(step for _, step in blocks), *_list_end(world, status))
+    steps = [*reach, *_iter_blocks(record, status), *_list_end(world, status)]
+    return (origin, *(step for _, step in sorted(steps, key=lambda step: step[0])))
 
 
-def _list_reach(arrival_us: Times, start_us: TimeUs, at_us: TimeUs) -> list[Milestone]:
+def _date(time_us: int, mark: str, text: str, tone: Tone, *, note: str = "", block: BlockRecord | None = None) -> Timed:
+    clock = format_clock(time_us) if time_us < NEVER else ""
+    step = Milestone(mark, clock, text, tone, note=note)
+    return time_us, step if block is None else step._replace(entity=Entity("block", block.hash))
+
+
+def _list_reach(arrival_us: Times, start_us: TimeUs, at_us: TimeUs) -> list[Timed]:
     """Return when it reached the first peer, half of the nodes, and all nodes."""
     nodes = len(arrival_us)
     times = np.sort(arrival_us)
-    steps: list[Milestone] = []
+    steps: list[Timed] = []
     for count, text in ((2, "reached its first peer"), ((nodes + 1) // 2, "reached half of the nodes"), (nodes, "")):
         if not 2 <= count <= nodes or (steps and count == 2):
             continue
         time_us = int(times[count - 1])
         if time_us > at_us:
             known = int(np.count_nonzero(arrival_us <= at_us))
-            steps.append(Milestone("◔", "", f"on {known} of {nodes} nodes so far", "pending"))
+            steps.append(_date(NEVER, "◔", f"on {known} of {nodes} nodes so far", "pending"))
             break
         mark, words = ("│", text) if count < nodes else ("●", f"reached all {nodes} nodes")
-        steps.append(
-            Milestone(
-                mark=mark, time=format_clock(time_us), text=words, tone="text", note=format_delay(time_us - start_us)
-            )
-        )
+        steps.append(_date(time_us, mark, words, "text", note=format_delay(time_us - start_us)))
     return steps
 
 
-def _build_inclusion(world: World, record: TransactionRecord, block: BlockRecord, at_us: TimeUs) -> Milestone:
-    title = name_block(world, block, at_us)
-    text = f"in block {title} by {name_maker(world, block)}"
-    note = format_span(block.published_us - record.submitted_us)
-    clock = format_clock(block.published_us)
-    return Milestone(
-        mark="■", time=clock, text=text, tone="good", note=f"after {note}", entity=Entity("block", block.hash)
-    )
-
-
-def _list_end(world: World, status: Status) -> list[Milestone]:
+def _list_end(world: World, status: Status) -> list[Timed]:
     """Return the current status and pending steps."""
     view = status.view
     if view.block is not None:
-        steps = _list_confirmations(world, view, view.block)
-        steps = steps or [Milestone("✓", format_clock(view.observer.head.published_us), status.words, "good")]
-        if view.has_failed:
-            return [
-                Milestone("✖", format_clock(view.block.published_us), "failed: only the fee is paid", "bad"),
-                *steps,
-            ]
-        return steps
+        joined_us = view.moves[-1].time_us
+        steps = _list_confirmations(world, view, view.block) or [_date(NEVER, "✓", status.words, "good")]
+        return [_date(joined_us, "✖", "failed: only the fee is paid", "bad"), *steps] if view.has_failed else steps
     if view.is_waiting:
         waiting = "waiting for a block" if view.undecided_block is None else "waiting for a decision"
         text = waiting if view.obstacle is None else f"{waiting}: {name_reason(view.obstacle)}"
-        return [Milestone("◌", "", text, status.tone)]
-    return [Milestone(mark="✗", time="", text=status.words, tone="bad", note=status.meaning)]
+        return [_date(NEVER, "◌", text, status.tone)]
+    return [_date(NEVER, "✗", status.words, "bad", note=status.meaning)]
 
 
-def _list_confirmations(world: World, view: TransactionView, block: BlockRecord) -> list[Milestone]:
+def _list_confirmations(world: World, view: TransactionView, block: BlockRecord) -> list[Timed]:
     """Return the confirmations up to the final one."""
-    head = view.observer.head
-    finality = world.consensus.rules.finality
-    depth = world.consensus.depth if finality is Finality.DEPTH else 0
-    branch = get_index(world).get_branch(head)
-    joined_us = view.observer.known.list_turns(block)[-1].time_us  # until then, its blocks confirmed nothing
+    depth = world.consensus.depth if world.consensus.rules.finality is Finality.DEPTH else 0
+    if not depth:
+        return [_build_decision(world, view)]
+    joined_us = view.moves[-1].time_us  # until then, its blocks confirmed nothing
+    branch = get_index(world).get_branch(view.observer.head)
     steps = []
     for count in range(2, min(depth, view.confirmations) + 1):
         on_top = branch[block.height + count - 1]
         is_final = count == depth
         text = f"{count} confirmations" + (" · final by depth" if is_final else "")
-        entity = Entity("block", on_top.hash)
         mark = "✔" if is_final else "│"
         tone: Tone = "final" if is_final else "text"
-        steps.append(
-            Milestone(
-                mark=mark,
-                time=format_clock(max(on_top.published_us, joined_us)),
-                text=text,
-                tone=tone,
-                note=f"#{on_top.height}",
-                entity=entity,
-            )
-        )
-    if not depth:
-        return [_build_decision(world, view)]
+        time_us = max(view.observer.known.get_known_us(on_top), joined_us)
+        steps.append(_date(time_us, mark, text, tone, note=f"#{on_top.height}", block=on_top))
     missing = depth - view.confirmations
     if missing > 0:
-        steps.append(Milestone("◌", "", f"final by depth after {plural(missing, 'more block')}", "pending"))
+        steps.append(_date(NEVER, "◌", f"final by depth after {plural(missing, 'more block')}", "pending"))
     return steps
 
 
-def _build_decision(world: World, view: TransactionView) -> Milestone:
+def _build_decision(world: World, view: TransactionView) -> Timed:
     """Return whether a block is final, for protocols in which this does not depend on depth."""
     promise = get_promise(world)
-    if view.final_us is not None:
-        return Milestone("✔", format_clock(view.final_us), promise.final, "final")
-    return Milestone("◌", "", promise.waits, "pending")
+    if (final_us := view.final_us) is not None:
+        return _date(final_us, "✔", promise.final, "final")
+    return _date(NEVER, "◌", promise.waits, "pending")
 
 
-def _list_blocks(world: World, record: TransactionRecord, at_us: TimeUs) -> list[Timed]:
-    """Return each block that included it, and what became of that block, in the order of time."""
-    known = KnownChain(world, at_us)
-    steps: list[Timed] = []
-    for block in filter(known.knows, (world.tree.records[index] for index in record.blocks)):
-        steps.append((block.published_us, _build_inclusion(world, record, block, at_us)))
-        steps += _iter_turns(known, block)
-    return sorted(steps, key=lambda step: step[0])
-
-
-def _iter_turns(known: KnownChain, block: BlockRecord) -> Iterator[Timed]:
-    """Yield when a block left the chain, and when it got there late. A decision by vote is among the last steps."""
+def _iter_blocks(record: TransactionRecord, status: Status) -> Iterator[Timed]:
+    """Yield each block that included it, and what became of that block in the network and at its node."""
+    network = status.view.in_network
+    own = status.view.at_node
+    known = network.observer.known
     world = known.world
-    title = f"block {name_block(world, block, known.at_us)}"
-    status = known.get_status(block)
-    turns = known.list_turns(block)
-    for turn in turns:
-        clock = format_clock(turn.time_us)
-        if not turn.is_on_chain:
-            winner = get_canonical(world, turn.time_us)
-            is_over = status == "lost" and turn is turns[-1]
-            text = f"{title} went stale: back in the mempools" if is_over else f"{title} left the main chain"
-            note = f"reorg to #{winner.height} {shorten_hash(winner.hash)}"
-            yield turn.time_us, Milestone("□", clock, text, "stale", note=note, entity=Entity("block", winner.hash))
-        elif turn is not turns[0] or (turn.time_us > block.published_us and not is_voted(world)):
-            yield turn.time_us, Milestone("■", clock, f"{title} joined the main chain", "good")
-    if status in ("proposed", "undecided"):
-        yield known.at_us, Milestone("◌", "", f"{title} is undecided", "pending")
-    elif not turns:
-        outcome = "stayed out of the main chain" if known.has_joined(block) else "was a proposal that failed"
-        yield block.published_us, Milestone("□", format_clock(block.published_us), f"{title} {outcome}", "stale")
+    followed = {move.block.index for move in (*network.moves, *own.moves)}
+    for block in filter(known.knows, (world.tree.records[index] for index in record.blocks)):
+        title = f"block {name_block(world, block, known.at_us)}"
+        note = f"after {format_span(block.published_us - record.submitted_us)}"
+        yield _date(
+            block.published_us, "■", f"in {title} by {name_maker(world, block)}", "good", note=note, block=block
+        )
+        if known.get_status(block) in ("proposed", "undecided"):
+            yield _date(NEVER, "◌", f"{title} is undecided", "pending")
+        elif block.index not in followed:  # that happened at no one moment, so it has a place but no time
+            outcome = "stayed out of the main chain" if known.has_joined(block) else "was a proposal that failed"
+            yield block.published_us, Milestone("□", "", f"{title} {outcome}", "stale")
+    for number, move in enumerate(network.moves):
+        is_usual = move.time_us == move.block.published_us or (not number and is_voted(world))
+        if not is_usual:
+            yield _build_move(network, move, "the main chain")
+    for move in own.moves:
+        yield _build_move(own, move, f"{name_own_node(own, is_yours=status.is_yours)}'s chain")
+
+
+def _build_move(view: TransactionView, move: Move, chain: str) -> Timed:
+    observer = view.observer
+    title = f"block {name_block(observer.world, move.block, observer.at_us)}"
+    if move.is_joining:
+        return _date(move.time_us, "■", f"{title} joined {chain}", "good")
+    then = TransactionViews(observer.world, move.time_us, observer.node)
+    is_undone = observer.node is not None and then.get(view.submission).block is None
+    text = f"{title} left {chain}: undone" if is_undone else f"{title} left {chain}"
+    note = f"reorg to #{then.head.height} {shorten_hash(then.head.hash)}"
+    return _date(move.time_us, "□", text, "stale", note=note, block=then.head)

@@ -152,7 +152,7 @@ def _build_stages(world: World, record: TransactionRecord, steps: list[SafetyMil
     reached = "Final" if stage == promise.final else str(stage).capitalize()
     summary = f"{reached} {format_span(since_us - record.submitted_us)} after it was sent."
     return SafetyCurve(
-        ("Not in a block yet." if stage == "sent" else summary, ""),
+        ("Not on the main chain yet." if stage == "sent" else summary, ""),
         tuple((depth, stage) for stage, depth in depths.items()),
         tuple((step.time_us, depths[str(step.reached)]) for step in steps),
         Explanation(TITLE, "consensus/finality", numbers, text),

@@ -22,7 +22,15 @@ from app.run.lookalikes import find_distinct_parts
 from app.run.payments.action_words import describe_action
 from app.run.payments.payment import Payment, format_change, format_signed
 from app.run.payments.transaction_view import State, TransactionView
-from app.run.payments.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
+from app.run.payments.transaction_words import (
+    STATE_MARKS,
+    describe_difference,
+    describe_reason,
+    describe_why,
+    name_approval,
+    name_difference,
+    name_reason,
+)
 from app.run.protocols.finality import Promise
 from app.views.wallet.balances import AccountView
 from chain.ledger.parameters import LedgerParameters
@@ -109,7 +117,7 @@ def build_entry(
         other = f"{other[0]} {parts[payment.other]}"
     change = format_change(payment, holders.ledger, 2 if is_narrow else 4)
     if is_cramped:
-        progress = _summarize_progress(view, promise)
+        progress = name_difference(view, is_brief=True) or _summarize_progress(view, promise)
     else:
         progress = describe_progress(view, promise, label, is_narrow=is_narrow)
     state: PartState = "pending" if view.is_waiting or view.obstacle else "plain"
@@ -156,11 +164,14 @@ def compute_row_key(payment: Payment) -> object:
     """Return all that can change in a payment's row, so that an unchanged history need not be drawn again."""
     view = payment.view
     reached = view.nodes_reached if view.is_waiting else 0
-    return view.id, view.block, view.standing, view.confirmations, payment.fee, reached, view.trouble
+    difference = name_difference(view)
+    return view.id, view.block, view.standing, view.confirmations, payment.fee, reached, view.trouble, difference
 
 
 def describe_progress(view: TransactionView, promise: Promise, label: str = "", *, is_narrow: bool = False) -> str:
     """Return a payment's progress, after a label. A reason that a narrow line would cut off is left to ``?``."""
+    if difference := name_difference(view, is_brief=is_narrow):
+        return difference if is_narrow else f"{difference} · {_summarize_progress(view, promise)}"
     note = clean(label, 16 if is_narrow else 80)
     parts = [] if view.trouble else [note]
     if view.block is not None:
@@ -215,6 +226,10 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
     to_others = {} if view.obstacle else _TO_OTHERS
     before, after = (_TO_SELLERS, {}) if is_sale else ({}, to_others)
     text = f"{before.get(payment.state, '')} {_EXPLAIN[payment.state]} {after.get(payment.state, '')}"
+    if view.state == "final" and view.block is not view.in_network.block:
+        text = "Don't rely on it yet: block {view.height} is {promise.final} only on your side."
+    if view.block is not None:
+        text = f"{text.rstrip()} {describe_difference(view, is_yours=True)}"
     rule = "" if view.trouble is None else view.trouble.rule
     advice = get_advice(rule) if payment.state == "refused" else ""
     return Explanation(describe_payment(payment, holders), rule, (), f"{text.format(**facts)} {advice}".strip())
