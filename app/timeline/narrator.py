@@ -158,4 +158,4 @@ def _read_news(view: TransactionView) -> object:
     """Return what is worth a sentence when it changes. A block that is merely on its way to the node is not."""
     if view.block is not None:
         return view.block.index
-    return view.state, len(view.moves), view.block_elsewhere is not None and view.obstacle is not None
+    return view.state, len(view.moves), view.block_out_of_reach is None

@@ -22,7 +22,7 @@ from tests.app.test_proposals import VARIANTS, VOTED
 
 pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
-SEEDS = range(10) if IS_FULL else (1, 7)
+SEEDS = range(10) if IS_FULL else (1, 5)
 WITH_CONTRACTS = ["vault", "escrow", "crowdfunding", "token-market", "auctions", "dao", "exchange-pool", "supply-chain"]
 
 
@@ -101,7 +101,7 @@ def test_tell_counts_what_nodes_left_at_a_healing_and_follows_the_payment(protoc
         block.hash for block in world.tree.records if block.published_us >= 103 * SECOND and list_chain(block) & left
     }
     if left:
-        assert re.findall(r"(\d+) blocks? (?:is|are) undone", " ".join(later))[:1] == [str(len(left))], later
+        assert re.findall(r"(\d+) blocks? (?:is|are) undone", " ".join(later))[-1:] == [str(len(left))], later
     payment = next(record for record in world.transactions.records if record.submitted_us == 28 * SECOND)
     (height,) = (world.tree.records[index].height for index in payment.blocks if world.tree.records[index].hash in kept)
     assert re.findall(r"It is in block (\d+)", " ".join(said + later))[-1] == str(height)

@@ -29,17 +29,27 @@ _healings = per_world(dict[TimeUs, Healing])
 
 def find_healing(world: World, at_us: TimeUs) -> Healing | None:
     """Return the latest healing that undid blocks. None while the nodes have yet to agree after a repair."""
-    known = _healings(world)
     for repaired_us in _list_repairs(world, at_us)[:RECENT_REPAIRS]:
-        if repaired_us not in known:
-            over_us = find_recovery(world.recall(repaired_us), repaired_us)
-            if over_us is None:
-                return None
-            known[repaired_us] = Healing(over_us, _find_undone(world, repaired_us, over_us))
-        healing = known[repaired_us]
-        if healing.undone:
-            return healing if healing.over_us <= at_us else None
+        healing = _follow(KnownChain(world, at_us), repaired_us)
+        if healing is None or healing.undone:
+            return healing
     return None
+
+
+def _follow(chain: KnownChain, since_us: TimeUs) -> Healing | None:
+    """Return what has come of the chains that nodes had just before a time; None if that is still open."""
+    world = chain.world
+    known = _healings(world)
+    if since_us not in known and (over_us := find_recovery(world.recall(since_us), since_us)) is not None:
+        known[since_us] = Healing(over_us, _find_undone(world, since_us, over_us))
+    healing = known.get(since_us)
+    if healing is None or healing.over_us > chain.at_us:
+        return None
+    revived = min(filter(chain.is_on_chain, healing.undone), key=lambda record: record.height, default=None)
+    if revived is None:
+        return healing
+    returned_us = chain.list_turns(revived)[-1].time_us  # under proof of stake, the next votes may turn the result
+    return _follow(chain, returned_us) if returned_us > since_us else None
 
 
 def _list_repairs(world: World, at_us: TimeUs) -> list[TimeUs]:

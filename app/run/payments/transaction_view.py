@@ -217,6 +217,12 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
         return self.in_network.block if self.at_node.block is None else None
 
     @property
+    def block_out_of_reach(self) -> BlockRecord | None:
+        """The same, unless that block is merely on its way to the node."""
+        block = self.block_elsewhere
+        return None if block is None or self.observer.can_reach(block, self.node) else block
+
+    @property
     def side(self) -> SideStanding | None:
         """How the observing node stands, if its chain has it in a block that the rest of the network doesn't share."""
         observer = self.observer
@@ -475,6 +481,10 @@ class TransactionViews:
     @cached_property
     def _liveness(self) -> Liveness:
         return Liveness(self.world, self.at_us, self.head)
+
+    def can_reach(self, block: BlockRecord, node: NodeId) -> bool:
+        """Return whether any node on a node's side has a block."""
+        return self._liveness.is_any_connected(node, block.known_us <= self.at_us)
 
     def _find_carrier(self, record: TransactionRecord) -> int | None:
         """Return a running node that has a transaction, on the strongest side that does: its own, if that is there."""

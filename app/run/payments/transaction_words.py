@@ -159,7 +159,7 @@ def name_place(view: TransactionView, *, is_yours: bool) -> str:
 def name_difference(view: TransactionView, *, is_brief: bool = False) -> str:
     """Return where a payment is, for a row of the user's wallet; nothing if her node and the network agree."""
     if view.block is None:
-        elsewhere = view.block_elsewhere if view.trouble else None  # otherwise, that block is about to arrive
+        elsewhere = view.block_out_of_reach
         return "" if elsewhere is None else f"in block {elsewhere.height} elsewhere"
     if view.side is None:
         return ""

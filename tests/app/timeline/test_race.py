@@ -187,9 +187,9 @@ def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
         losers, finalisers = play_on(run, payment, end_us)
         assert all(fault.until_us < end_us for fault in run.world.faults if fault.command.duration)
         if course.final_us < NEVER:
-            assert finalisers
+            assert 0 in finalisers
         else:
-            assert 2 * len(finalisers) <= run.world.node_count
+            assert 0 not in finalisers
         later_losers, later_finalisers = play_on(run, payment, end_us + 60 * SECOND)
         assert course.is_undone or 0 not in losers | later_losers
         assert finalisers <= later_finalisers
@@ -208,7 +208,7 @@ def test_the_verdict_says_if_neither_can_finish(faults):
 def test_a_payment_that_is_final_on_one_side_is_followed_until_the_cut_ends():
     run, _ = pay_during("proof-of-work", 4, ["partition half for 5m"])
     mining = race(run).lanes[0]
-    assert list_stages(mining)[:4] == ["waiting", "in a block", "final", "in a block"]
+    assert list_stages(mining) == ["waiting", "in a block", "final"], "the lead changed, but not at its node"
     assert mining.cuts[0].until_us == 360 * SECOND
 
 
@@ -216,6 +216,12 @@ def test_a_payment_is_followed_until_the_scenario_heals_the_cut():
     healing = EventParameters(Span(1800 * SECOND), c.Heal())
     run, _ = pay_during("proof-of-work", 4, ["partition half"], events=(healing,))
     assert [lane.cuts[0].until_us for lane in race(run).lanes] == [1800 * SECOND] * 2
+
+
+def test_a_race_over_a_long_fault_says_how_far_it_looked():
+    run, _ = pay_during("proof-of-work", 4, ["stop n05 for 1d"])
+    assert re.search(r"The forecast ends after \d+ min.*, before the fault does\.$", race(run).conclusion)
+    assert next(filter(None, compare_runs(run))).endswith(" ahead")
 
 
 def test_the_larger_side_of_a_lasting_cut_does_not_speak_for_the_network():

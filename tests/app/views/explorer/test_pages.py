@@ -46,8 +46,8 @@ def get_transaction_page(story: Any, holders: Holders, name: str) -> Page:
     ("moment", "state"),
     [
         ("asked", "◔ pending · seen by 3 of 6 nodes · the network is split"),
-        ("lost", "✓ in block #2 · 1 of 6 confirmations · the network is split"),
-        ("ahead", "◔ pending · seen by 3 of 6 nodes · the network is split"),
+        ("lost", "✓ in block #2 on n04's side · 1 of 6 confirmations"),
+        ("ahead", "✓ in block #2′ on n04's side, which is behind · 1 of 6 confirmations"),
         ("healed", "◔ pending · seen by 6 of 6 nodes · was in #2′, which went stale"),
         ("included", "✓ in block #4 · 1 of 6 confirmations"),
         ("deep", "✔ in block #4 · final by depth · 6 confirmations"),
@@ -70,14 +70,17 @@ def test_the_timeline_runs_from_submission_to_final(story: Any, holders: Holders
         "submitted to n04",
         "reached its first peer",
         "reached half of the nodes",
-        "reached all 6 nodes",
         "in block #2′ by n04",
-        "block #2′ went stale: back in the mempools",
+        "block #2′ joined n04's chain",
+        "block #2′ left the main chain",
+        "reached all 6 nodes",
+        "block #2′ left n04's chain: undone",
         "in block #4 by n02",
+        "block #4 joined n04's chain",
         *(f"{count} confirmations" for count in range(2, 6)),
         "6 confirmations · final by depth",
     ]
-    assert page.timeline[6].entity == Entity("block", get_index(story.simulation.world).heights[4][0].hash)
+    assert page.timeline[8].entity == Entity("block", get_index(story.simulation.world).heights[4][0].hash)
 
 
 def test_pending_milestones_come_last_and_have_no_time(story: Any, holders: Holders) -> None:
