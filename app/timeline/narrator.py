@@ -40,7 +40,7 @@ class Narrator:
         self._plans: list[tuple[TimeUs, Plan]] = []
         self._latest = next(iter_commands_back(session.simulation.world, TimeUs(session.cursor_us - 1)), -1)
         """Position in the history of the latest command that was told."""
-        self._told: dict[int, tuple[Submission, object]] = {}
+        self._followed: dict[int, tuple[Submission, object]] = {}
         """Each transaction and its last news, by the position of its command. Even a final one may be undone."""
         self._caption = RunCaption("")
         self._height = 0
@@ -130,14 +130,14 @@ class Narrator:
         if any(world.history.records[index].detail in MARKED for index in new):
             yield from ((at_us, text) for text in self._sum_up(at_us))
         views = TransactionViews(world, at_us)
-        for index, (submission, told) in self._told.items():
+        for index, (submission, before) in self._followed.items():
             news = _read_news(views.see_from(submission.origin).get(submission))
-            if news != told:
-                self._told[index] = submission, news
+            if news != before:
+                self._followed[index] = submission, news
                 yield at_us, describe_recorded(self.session, index, at_us)
         for index in reversed(new):
             if view := find_transaction(world, index, at_us):
-                self._told[index] = view.submission, _read_news(view)
+                self._followed[index] = view.submission, _read_news(view)
             yield at_us, describe_recorded(self.session, index, at_us)
 
     def _advance(self, until_us: TimeUs) -> Iterator[str]:

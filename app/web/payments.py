@@ -11,7 +11,7 @@ from app.run.cache import per_world
 from app.run.payments.payment import Payment, read_payment
 from app.run.payments.refusals import list_refused
 from app.run.payments.transaction_view import State, Submission, TransactionViews
-from app.run.payments.transaction_words import describe_difference, describe_reason, describe_why, name_place
+from app.run.payments.transaction_words import describe_difference, describe_reason, describe_why, name_inclusion
 from app.run.protocols.finality import get_promise
 from chain.ledger.actions import Action, Batch
 from chain.node.transaction_records import TransactionRecord
@@ -123,7 +123,7 @@ def _describe_progress(payment: Payment) -> str:
         return describe_why(view)
     if view.block is None:
         return f"{view.nodes_reached} of {plural(world.node_count, 'node')} have it. {describe_why(view)}"
-    where = f"In block {name_place(view, is_yours=True)}, made by {name_maker(world, view.block, FULL_CELLS)}"
+    where = f"In block {name_inclusion(view, is_yours=True)}, made by {name_maker(world, view.block, FULL_CELLS)}"
     if payment.is_outgoing:
         where += f", for a fee of {format_coins(view.fee, world.setup.ledger, 3)}"
     if view.has_failed:

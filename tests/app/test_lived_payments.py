@@ -59,10 +59,10 @@ def check_histories(run, end_us, tick_us):
             for at_us, head in heads[node].items():
                 assert sum(time_us <= at_us for time_us in times_us) % 2 == (block.hash in chains[head]), at_us
         history = build_history(world, payment, get_status(world, payment, end_us), end_us)
-        told = [
+        shown = [
             (step.time, "joined" in step.text) for step in history if f"{name_node(world, node)}'s chain" in step.text
         ]
-        assert told == [(format_clock(move.time_us), move.is_joining) for move in moves]
+        assert shown == [(format_clock(move.time_us), move.is_joining) for move in moves]
         times = [step.time for step in history if step.time]
         assert times == sorted(times)
 
@@ -85,7 +85,7 @@ def test_so_has_the_history_of_a_call(name):
 
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("protocol", [name for name in PROTOCOLS if name not in VOTED])
-def test_tell_counts_what_nodes_left_at_a_healing_and_follows_the_payment(protocol, seed):
+def test_the_narrator_counts_what_nodes_left_at_a_healing_and_follows_the_payment(protocol, seed):
     settings = [f"consensus.protocol={protocol}", "traffic.rate_per_s=0.02", f"network.nodes={NODES}"]
     run = build(apply_settings(read_shipped_scenario("sandbox"), settings), seed)
     world = run.world

@@ -20,8 +20,8 @@ from app.run.payments.transaction_words import (
     describe_deed,
     describe_difference,
     describe_reason,
+    name_inclusion,
     name_own_node,
-    name_place,
     number_block,
 )
 from app.run.session import Session
@@ -158,7 +158,7 @@ def _describe_transaction(session: Session, index: int, view: TransactionView) -
     if view.block is None:
         sentences.append(describe_difference(view, is_yours=is_yours))
     elif not view.has_failed or view.side or left:
-        sentences.append(f"It is in block {name_place(view, is_yours=is_yours)}.")
+        sentences.append(f"It is in block {name_inclusion(view, is_yours=is_yours)}.")
     return " ".join(filter(None, (*sentences, _describe_trouble(world, view))))
 
 

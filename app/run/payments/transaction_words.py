@@ -147,7 +147,7 @@ def number_block(view: TransactionView, block: BlockRecord) -> str:
     return name_block(observer.world, block, observer.at_us).removeprefix("#")
 
 
-def name_place(view: TransactionView, *, is_yours: bool) -> str:
+def name_inclusion(view: TransactionView, *, is_yours: bool) -> str:
     """Return its block's number, and its side if the network differs: ``14′ on your side, which is behind``."""
     assert view.block is not None
     if view.side is None:
@@ -165,7 +165,7 @@ def name_difference(view: TransactionView, *, is_brief: bool = False) -> str:
         return ""
     if is_brief:
         return "your side is behind" if view.side == "behind" else "on your side only"
-    return f"block {name_place(view, is_yours=True)}"
+    return f"block {name_inclusion(view, is_yours=True)}"
 
 
 def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str:
@@ -222,8 +222,8 @@ def describe_why(view: TransactionView) -> str:
     if view.block is not None:
         return reason
     if view.at_node.block is not None:
-        place = name_place(view.at_node, is_yours=False)
-        return f"It is in block #{place}. {describe_reason(view.trouble, world)}".strip()
+        inclusion = name_inclusion(view.at_node, is_yours=False)
+        return f"It is in block #{inclusion}. {describe_reason(view.trouble, world)}".strip()
     if view.block_elsewhere is not None:
         return f"{describe_difference(view)} {describe_reason(view.trouble, world)}".strip()
     if view.lost_block is None:

@@ -17,8 +17,9 @@ from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import NonceConflict, find_double_spends, get_index
 from app.run.cache import per_world
+from app.run.payments.transaction_view import TransactionViews
 from app.views.explorer.model import Listing
-from app.views.explorer.status import get_status
+from app.views.explorer.status import Status
 from chain.ledger.state import State
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -103,9 +104,10 @@ def build_double_spends(simulation: Simulation, holders: Holders, at_us: TimeUs)
     world = simulation.world
     index = get_index(world)
     pairs = find_double_spends(index, at_us)[::-1]
+    views = TransactionViews(world, at_us)  # on one chain, since each may be confirmed at its own node
 
     def build_row(pair: NonceConflict) -> tuple[Cell, ...]:
-        first, second = (get_status(world, transaction, at_us) for transaction in pair)
+        first, second = (Status(views.get(transaction)) for transaction in pair)
         return (
             Cell(format_clock(pair.second.submitted_us), "muted"),
             Cell(holders.describe(pair.second.signed.sender), "accent"),

@@ -17,8 +17,8 @@ from app.run.payments.transaction_words import (
     describe_difference,
     describe_reason,
     describe_why,
+    name_inclusion,
     name_own_node,
-    name_place,
     name_reason,
     number_block,
 )
@@ -143,8 +143,8 @@ class Status(NamedTuple):
         world = view.observer.world
         if view.block is not None:
             where = "failed in block" if view.has_failed else "in block"
-            place = name_place(view, is_yours=self.is_yours)
-            parts = [f"{where} #{place}", _read_block_status(view.observer.known, view.block).words]
+            inclusion = name_inclusion(view, is_yours=self.is_yours)
+            parts = [f"{where} #{inclusion}", _read_block_status(view.observer.known, view.block).words]
             if view.block_elsewhere is not None:
                 parts.append(f"not in {name_own_node(view, is_yours=self.is_yours)}'s chain")
         elif view.state == "pending" and view.undecided_block is not None:

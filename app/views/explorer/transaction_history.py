@@ -138,11 +138,11 @@ def _iter_blocks(record: TransactionRecord, status: Status) -> Iterator[Timed]:
 
 def _build_move(view: TransactionView, move: Move, chain: str) -> Timed:
     observer = view.observer
-    title = f"block {name_block(observer.world, move.block, observer.at_us)}"
+    name = name_block(observer.world, move.block, observer.at_us)
     if move.is_joining:
-        return _date(move.time_us, "■", f"{title} joined {chain}", "good")
+        return _date(move.time_us, "■", f"block {name} joined {chain}", "good")
     then = TransactionViews(observer.world, move.time_us, observer.node)
     is_undone = observer.node is not None and then.get(view.submission).block is None
-    text = f"{title} left {chain}: undone" if is_undone else f"{title} left {chain}"
+    text = f"undone: {name} left {chain}" if is_undone else f"block {name} left {chain}"
     note = f"reorg to #{then.head.height} {shorten_hash(then.head.hash)}"
     return _date(move.time_us, "□", text, "stale", note=note, block=then.head)

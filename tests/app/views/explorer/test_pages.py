@@ -74,7 +74,7 @@ def test_the_timeline_runs_from_submission_to_final(story: Any, holders: Holders
         "block #2′ joined n04's chain",
         "block #2′ left the main chain",
         "reached all 6 nodes",
-        "block #2′ left n04's chain: undone",
+        "undone: #2′ left n04's chain",
         "in block #4 by n02",
         "block #4 joined n04's chain",
         *(f"{count} confirmations" for count in range(2, 6)),

@@ -188,7 +188,7 @@ async def test_the_timeline_opens_its_blocks(opened: Opened, story: Any) -> None
         app.open_entity(Entity("transaction", story.transaction))
         await pilot.pause()
         app.screen.query_one(Timeline).focus()
-        await press(app, pilot, *["down"] * 4, "enter")
+        await press(app, pilot, *["down"] * 3, "enter")
         assert "Block #2′" in get_text(app)
 
 

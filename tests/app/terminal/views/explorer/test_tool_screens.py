@@ -169,7 +169,7 @@ async def test_shows_the_history_of_a_transaction(opened: Opened, story: Any, si
         parts = (
             "submitted to",
             "in block #2′",
-            "back in the mempools",
+            "undone: #2′",
             "in block #4",
             "final by depth",
         )

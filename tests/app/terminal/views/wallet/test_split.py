@@ -34,4 +34,4 @@ async def test_a_payment_on_the_side_that_is_behind_is_undone_only_at_the_healin
         await player.see("in block #2′ on your side, which is behind")
         player.app.submit(c.Heal())
         await player.advance(5)
-        await player.see("was in #2′, which went stale")
+        await player.see("It was in block #2′, which went stale")
