@@ -222,7 +222,7 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
         block = self.block_elsewhere
         return None if block is None or self.observer.can_reach(block, self.node) else block
 
-    @property
+    @cached_property
     def side(self) -> SideStanding | None:
         """How the observing node stands, if its chain has it in a block that the rest of the network doesn't share."""
         observer = self.observer
@@ -357,6 +357,8 @@ class TransactionViews:
 
     def see_from(self, node: NodeId | None) -> "TransactionViews":
         """Return the views of another observer at the same moment."""
+        if node == self.node:
+            return self
         if node not in self._others:
             self._others[node] = TransactionViews(self.world, self.at_us, node)
         return self._others[node]
