@@ -149,7 +149,7 @@ class Clicker(Newcomer):
         self.click_text(f"  {title}", expected)
 
     def choose_protocol(self, before: str, after: str) -> None:
-        self.confirm(lambda: self.click(self.locate(" chainroom  ")[0] + 13, 0), "in use now")
+        self.confirm(lambda: self.click(self.terminal.screen.display[0].index("▾") - 2, 0), "in use now")
         row = re.compile(rf"  {find_presentation(after).title}( \(\w+\))?  ")
         shown = self.terminal.wait_until(row.search, f"{after} is not listed")
         self.click_text(row.search(shown)[0], "Go on with")  # the note below the list may begin with the same title
