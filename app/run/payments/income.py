@@ -64,6 +64,11 @@ class Income(NamedTuple):
         return self.state in ("final", "confirmed")
 
     @property
+    def is_one_sided(self) -> bool:
+        """Whether the observer counts a credit that the main chain doesn't have."""
+        return self.is_paid and not KnownChain(self.known.world, self.known.at_us).is_on_chain(self.block)
+
+    @property
     def confirmations(self) -> int:
         return self.known.count_confirmations(self.block)
 

@@ -69,12 +69,13 @@ class RunList:
         entries = sorted(saves.get_entries(), key=lambda entry: 0 if entry.is_shipped else _measure_age(entry))
         states = read_states(saves, entries)
         own = find_own(states)
+        self._states = {state.entry.name: state for state in states}
         self.own_id = session.tag.own_id or ("" if own is None else own.tag.id)
         self._groups: dict[str, list[Choice]] = {heading: [] for heading in HEADINGS}
         document = build_document(session)
         self._runs = [] if document is None else [_Run(document, session.tag)]
         self._add_runs([state for state in states if state.entry.is_automatic])
-        self._add_saves(entries, {state.entry.name: state for state in states})
+        self._add_saves(entries)
         self._add_shipped([entry for entry in entries if entry.is_shipped])
 
     @property
@@ -92,6 +93,20 @@ class RunList:
         run = next((run for run in self._runs if run.tag.id == run_id), None)
         return "" if run is None or run.entry is None else run.key
 
+    def describe_deletion(self, name: str) -> str:
+        """Return what goes with one of the user's saves, and what stays."""
+        state = self._states.get(name)
+        run = next((run for run in self._runs if run.key == f"{LIVE}/{name}"), None)
+        what = f"“{name if run is None else _name(run)}”"
+        if run is not None and run.tag.id == self.own_id:
+            what = f"This is your own network. {what}"
+        loss = "" if run is None else ", with the coins and payments in it"
+        if state is not None and get_notes(state.document):
+            loss = ", with what it holds of a class and its answers"
+        elif state is not None and str(state.entry.summary.get("scenario")).startswith(LESSON):
+            loss = ", and so will your progress and mark in this lesson, unless another save has them"
+        return f"{what} will be deleted for good{loss}. Your keys and your other runs stay as they are."
+
     def _add_runs(self, states: Sequence[SavedState]) -> None:
         for state in states:
             is_own = state.tag.id == self.own_id
@@ -108,10 +123,10 @@ class RunList:
             heading = LESSONS if is_experiment(str(family[0].document["scenario"].get("name"))) else LEFT
             self._groups[YOURS if family[0].tag.id == self.own_id else heading] += _describe_family(family)
 
-    def _add_saves(self, entries: Sequence[SaveEntry], states: dict[str, SavedState]) -> None:
+    def _add_saves(self, entries: Sequence[SaveEntry]) -> None:
         """Add the named saves, those of lessons, and those that this release can't continue."""
         for entry in entries:
-            state = states.get(entry.name)
+            state = self._states.get(entry.name)
             if entry.is_shipped or (entry.is_automatic and state is not None):
                 continue
             if entry.is_automatic:

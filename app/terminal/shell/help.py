@@ -10,7 +10,7 @@ from textual.keys import format_key
 from textual.screen import Screen
 from textual.widgets import Static
 
-from app.base.commands import EVERYWHERE, RUN, get_key, iter_commands, list_directions, name_keys
+from app.base.commands import EVERYWHERE, RUN, get_key, iter_commands, list_directions, name_key
 from app.base.text import wrap
 from app.terminal.shell.program import Program
 from app.terminal.widgets.internals import get_border_title, list_bindings
@@ -31,7 +31,7 @@ ABOUT = {
     "NetworkMap": "Every dot is a node, a computer with a copy of the chain. Its shape and colour say which newest "
     "block it has; ○ is switched off. A bright dot with a tail is a block on the link it really takes, a dim one a "
     f"payment; a ring is a block just found, ✕ a cut link. "
-    f"For all terms, press {name_keys('go.back', 'app.glossary')}.",
+    f"Press {name_key('app.glossary')} outside this help for all terms.",
     "NetworkView": "Where the nodes are, what travels between them, and one node's own view of it.",
     "NodePanel": "One node's own view: head, hash rate, mempool, peers, rewards, then what it saw, newest first.",
     "LiveStrip": "The chain grows to the right. A dot is a transaction, and ◆ one of yours. "

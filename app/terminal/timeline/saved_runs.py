@@ -141,10 +141,10 @@ class OpenDialog(ChoiceDialog):
 
         def delete(_: Values) -> bool:
             _delete(self.app, name)
-            self.show_choices(self._list_runs(), "")
+            self.show_choices(self._list_runs(), "new/")  # a second press must not aim at another run
             return True
 
-        lead = f"“{name}” will be deleted for good. Your wallet and your other runs stay as they are."
+        lead = self._runs.describe_deletion(name)
         self.app.push_screen(Dialog(Form("Delete the run?", lead, button="Delete", act=delete, variant="error")))
 
     def find(self, text: str) -> list[Choice]:

@@ -153,7 +153,9 @@ def build_income_entry(income: Income, ledger: LedgerParameters, *, is_narrow: b
     glyph, tone = INCOME_MARKS[income.state]
     change = format_signed(income.amount, ledger, 2 if is_narrow else 4)
     note = describe_income(income, 4)
-    if income.is_paid and not is_narrow:
+    if income.is_one_sided:
+        note = f"block {income.block.height} is on your side only"
+    elif income.is_paid and not is_narrow:
         first = income.credits[0].block
         last = income.block
         note += f" · block {last.height}" if first is last else f" · blocks {first.height} to {last.height}"
@@ -194,7 +196,7 @@ def describe_payment(payment: Payment, holders: Holders) -> str:
 def compute_row_key(payment: Payment | Income) -> object:
     """Return all that can change in a row, so that an unchanged history need not be drawn again."""
     if isinstance(payment, Income):
-        return payment.source, payment.state, payment.credits, payment.known.head
+        return payment.source, payment.state, payment.credits, payment.known.head, payment.is_one_sided
     view = payment.view
     reached = view.nodes_reached if view.is_waiting else 0
     difference = name_difference(view)

@@ -40,6 +40,8 @@ async def test_a_lesson_leads_back_to_the_coins_also_after_a_restart(home, keys)
         await player.press("3")
         await player.see("chainroom  quiet", "spendable 100")
         assert "my network" not in player.text
+        await player.press("o", *"your first payment", "f8")
+        await player.see("Delete the run?", "progress")
 
 
 async def test_the_way_back_does_not_keep_the_slow_motion_of_a_payment_s_page(home):
@@ -97,12 +99,14 @@ async def test_the_own_run_is_remembered_unless_it_is_deleted_itself(home, row, 
         await player.press("o")
         lines = player.app.screen.find("")
         player.app.screen.show_choices(lines, next(line.key for line in lines if line.title == row))
-        await player.press(*keys, "escape")
+        await player.press(keys[0])
+        is_deleted = (row, keys[0]) == ("quiet", "f8")
+        assert ("This is your own network" in player.text) == is_deleted
+        await player.press(*keys[1:], "escape")
         await quit_program(player)
     async with play(home, (80, 24)) as player:
         if player.app.is_visiting:
             await change_run(player, "O")
-        is_deleted = (row, keys[0]) == ("quiet", "f8")
         assert (player.session.tag.id != own_id) == is_deleted == ("no longer saved" in player.text)
 
 
