@@ -4,13 +4,16 @@ import asyncio
 from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
-from app.base.background import IS_POSSIBLE
+from app.base.background import IS_POSSIBLE, run_beside
 from app.base.commands import NOW_KEY, name_key
 from app.base.storage.paths import get_home
+from app.run.saves.saved_classes import open_latest_of_class
 from app.run.session import Session
 from app.server.addresses import find_addresses
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused
+from app.terminal.shell.keys_in_force import describe_way
+from app.terminal.timeline.own_run import adopt
 from app.terminal.widgets.qr_code import QrCode, get_qr_rows
 from chain.errors import ChainroomError
 from chain.simulation.payees import find_payee
@@ -29,12 +32,20 @@ _serving: "WeakKeyDictionary[Program, tuple[Any, Classroom]]" = WeakKeyDictionar
 """The server and its class, by program."""
 
 
-def ask_serve(app: "Program") -> None:
+async def ask_serve(app: "Program") -> None:
     """Start the server if it isn't running, and show how to join."""
     if not IS_POSSIBLE:
         raise Refused("A browser tab can't run a server. Install chainroom to let your class join.")
     if app not in _serving:
-        _start(app)
+        if app.run_shown.is_lesson and app.run_shown.replay is not None:
+            raise Refused(f"A class can't join the replay of a lesson. Press {describe_way(app, 'run.branch')} first.")
+        if app.offers("run.adopt"):
+            await adopt(app)
+        session = app.run_shown
+        if session.replay is not None:  # the user didn't wait for its end
+            return
+        session.go_live()
+        _start(app, await run_beside(open_latest_of_class, app.saves, session))
     server, room = _serving[app]
     url = room.url
     code = room.codes.compute()
@@ -52,7 +63,17 @@ def ask_serve(app: "Program") -> None:
     what = "the link to your page. Open it in a browser, and keep it private"
     copy = FormButton("Copy the link to my page", lambda _: copy_text(app, link, what), "c")
     others = [FormButton("Stop", stop, "x"), copy]
-    app.push_screen(Dialog(Form("A class", lead, picture, "OK", others=others)))
+    app.push_screen(
+        Dialog(
+            Form(
+                f"A class: {room.controls.name}" if room.controls.name else "A class",
+                lead,
+                picture,
+                "OK",
+                others=others,
+            )
+        )
+    )
 
 
 class _SessionLink:
@@ -63,8 +84,6 @@ class _SessionLink:
         self._room = room
         self._rejected: Session | None = None
         """The latest run that the class couldn't enter, so that the notice comes only once."""
-        self._entered = {room.host.session.tag.id}
-        """The runs whose saves hold nothing about the class that it doesn't know."""
         app.class_run = room.host.session
 
     async def follow(self) -> None:
@@ -82,7 +101,6 @@ class _SessionLink:
     def _share(self, session: Session) -> None:
         app = self._app
         app.session = app.class_run = session
-        self._entered.add(session.tag.id)
         self._rejected = None
         relatives = (future for future in app.futures if future.tag.family == session.tag.family)
         app.futures = [*(future for future in relatives if future.tag.id != session.tag.id), session]
@@ -119,7 +137,7 @@ class _SessionLink:
             return
         if self._app.session is not opened:
             return
-        if larger.notes and larger.tag.id not in self._entered:  # its save may have answers of another day
+        if not room.knows_questions(larger):  # then its save must stay as it is
             larger.tag = larger.tag.copy()
         if not room.host.session.is_lesson:
             room.lessons.own = room.host.session
@@ -134,20 +152,20 @@ class _SessionLink:
         self._app.show_notice(notice, "warning")
 
 
-def _start(app: "Program") -> None:
+def _start(app: "Program", session: Session) -> None:
+    """Serve the class of a run. From there, it follows the program."""
     from app.server.api import LOOPBACK, Server, build_api, listen
     from app.server.authentication import Authenticator, read_secret
     from app.server.classroom.lifecycle import invite_class
     from app.server.classroom.room import Classroom
     from app.server.host import TICKS_PER_S, SessionHost
 
-    assert app.session is not None
     try:
         listener = listen(EVERYWHERE, PORT)
     except OSError:  # in use
         listener = listen(EVERYWHERE, 0)
     names = find_addresses() or LOOPBACK
-    host = SessionHost(app.session, app.saves)
+    host = SessionHost(session, app.saves)
     access = Authenticator(read_secret(get_home() / "server.key", app.saves.on_notice))
     room = Classroom(host, access)
     url = f"http://{names[0]}:{listener.getsockname()[1]}"

@@ -56,7 +56,7 @@ def describe_command(world: World, command: c.Command, who: str = NOBODY) -> str
         sender = Holders(world).describe(decode_transaction(command.transaction).sender)
         return to_sentence(f"{who or sender} sent a transaction")
     if isinstance(command, c.Heal) and command.fault:
-        return _describe_ending(world, world.faults[command.fault - 1].command)
+        return _describe_ending(world, command.fault)
     if isinstance(command, c.Partition) and [*map(len, command.groups)] == [world.node_count]:
         command = c.Partition(where="all")
     sentences = choose_sentences(command)
@@ -172,8 +172,16 @@ def _describe_trouble(world: World, view: TransactionView) -> str:
     return describe_reason(view.ending, world)
 
 
-def _describe_ending(world: World, fault: c.FaultCommand) -> str:
+def _describe_ending(world: World, number: int) -> str:
+    """Return what the end of a fault has restored, unless another fault of its kind may still prevent that."""
     name = name_nodes(world)
+    ended = world.faults[number - 1]
+    fault = ended.command
+    for other in world.faults if type(fault) in ENDINGS else ():
+        is_alike = ENDINGS.get(type(other.command)) == ENDINGS[type(fault)]
+        overlaps = isinstance(fault, c.Partition) or not ended.nodes or {*ended.nodes} & {*other.nodes}
+        if is_alike and overlaps and other.since_us < ended.until_us < other.until_us:
+            return f"One fault has ended, but another goes on. {to_sentence(describe_fault(other.command, name))}"
     if isinstance(fault, c.Partition) and is_link(fault.where):
         return to_sentence(f"{name_location(fault.where, name)} are open again")
     if type(fault) not in ENDINGS:

@@ -10,8 +10,8 @@ from app.base.models import Choice
 from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves, summarize
 from app.run.names import describe_difference, name_origin, name_time
 from app.run.saves.briefs import RECORDING_BRIEFS
-from app.run.saves.class_stamp import read_stamp
 from app.run.saves.last_run import build_document
+from app.run.saves.saved_classes import to_class_run
 from app.run.saves.starting import (
     ATTACKS,
     CONTRACTS,
@@ -151,11 +151,12 @@ def _measure_age(entry: SaveEntry | None) -> float:
 
 def _describe_family(family: Sequence[_Run]) -> Iterator[Choice]:
     first = family[0]
+    has_one_name = len(set(map(_name, family))) == 1
     for run in family:
         difference = _find_difference(run, first)
         title = f"{_name(run)} {difference}".strip()
         if run is not first:
-            title = f"└ {difference if difference and _name(run) == _name(first) else title}"
+            title = f"└ {difference if difference and has_one_name else title}"
         summary = summarize(run.document)
         facts = (name_time(run.document["end_us"]), _describe_work(summary), run.protocol.replace("-", " "))
         if run.entry is None:
@@ -169,8 +170,8 @@ def _describe_family(family: Sequence[_Run]) -> Iterator[Choice]:
 def _name(run: _Run) -> str:
     scenario = run.document["scenario"]
     origin = name_origin(run.tag, str(scenario.get("name")), str(scenario.get("title", "")))
-    notes = get_notes(run.document)
-    return f"{origin} with {read_stamp(notes).name or 'a class'}" if notes else origin
+    class_run = to_class_run(run.document)
+    return f"{origin} with {class_run.stamp.name or 'a class'}" if class_run.has_begun else origin
 
 
 def _find_difference(run: _Run, first: _Run) -> str:

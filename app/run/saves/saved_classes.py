@@ -20,7 +20,7 @@ from app.run.saves.class_stamp import ClassStamp, read_stamp
 from app.run.saves.last_run import CLASS_NODES, open_session, save_killed
 from app.run.saves.states import get_notes, read_run
 from app.run.session import Session
-from app.run.tag import LESSON
+from app.run.tag import LESSON, read_tag
 from chain.errors import ChainroomError, CommandRefused, InvalidReplay, InvalidScenario, InvalidTransaction
 from chain.replay import read
 from chain.rules_version import RULES_VERSION
@@ -84,13 +84,33 @@ def find_own_network(runs: Sequence[ClassRun], class_id: str) -> ClassRun | None
     return next((run for wanted in (class_id, "") for run in networks if run.class_id == wanted), None)
 
 
+def _identify_class(saves: Saves, session: Session) -> str | None:
+    """Return the id of the class that has begun in a run, or None. It is empty if no save knows it."""
+    stamp = read_stamp(session.get_notes())
+    if not any(isinstance(entry.command, TakeNode) for entry in session.simulation.log):
+        return stamp.id if stamp.is_prepared else None
+    return stamp.id or read_stamp(find_notes(saves, session.simulation)).id
+
+
 def has_other_class(saves: Saves, session: Session, served: Session) -> bool:
     """Return whether a run has the students or the preparations of another class than the served one."""
-    stamp = read_stamp(session.get_notes())
-    has_people = any(isinstance(entry.command, TakeNode) for entry in session.simulation.log)
-    if has_people and not stamp.id:
-        stamp = read_stamp(find_notes(saves, session.simulation))
-    return stamp.id != read_stamp(served.get_notes()).id and (has_people or stamp.is_prepared)
+    return _identify_class(saves, session) not in (None, read_stamp(served.get_notes()).id)
+
+
+def open_latest_of_class(saves: Saves, session: Session) -> Session:
+    """Return the run in which a run's class was last, since only that has all its students and answers.
+
+    A run that a class has left before it began is free for a new one. Raises InvalidReplay, StorageError.
+    """
+    begun_id = _identify_class(saves, session)
+    class_id = begun_id or read_stamp(session.get_notes()).id
+    latest = next((run for run in list_class_runs(saves) if run.class_id == class_id), None) if class_id else None
+    if latest is None or read_tag(latest.document).id == session.tag.id:
+        return session
+    if begun_id is None:
+        session.notes = ""
+        return session
+    return continue_class(saves, latest.document, lambda _: None)
 
 
 def find_notes(saves: Saves, simulation: Simulation) -> str:

@@ -33,3 +33,9 @@ def read_notes(text: str) -> Notes:
         return Notes.model_validate_json(text)
     except ValueError:
         return Notes()
+
+
+def list_asked(text: str) -> set[tuple[int, str]]:
+    """Return the number and the words of each question in some notes."""
+    notes = read_notes(text)
+    return {(question.number, question.ask) for question in (notes.question, *notes.closed_questions) if question}

@@ -28,7 +28,7 @@ from app.server.classroom.controls import Absentee, Controls, SavedClass
 from app.server.classroom.lessons import LessonFollower, LessonNotes, needs_seats
 from app.server.classroom.members import Members
 from app.server.classroom.mining import MiningGame
-from app.server.classroom.notes import read_notes
+from app.server.classroom.notes import list_asked, read_notes
 from app.server.classroom.poll_voters import PollVoters
 from app.server.classroom.pools import PoolNotes
 from app.server.classroom.progress import ClassProgress
@@ -207,6 +207,10 @@ class Classroom:
                 "parts": self._saved_parts | parts,
             }
         )
+
+    def knows_questions(self, session: Session) -> bool:
+        """Return whether the class has all questions of a run. It may have been continued from an earlier save."""
+        return list_asked(session.get_notes()) <= list_asked(self.build_notes())
 
     def name_command(self, *more: str) -> str:
         """Return the command that continues this class as it is now."""

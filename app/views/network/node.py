@@ -180,12 +180,8 @@ def _build_rewards(world: World, node: int, at_us: TimeUs) -> NamedValue:
     head = get_node_head(world, node, at_us)
     owner = world.tables.owners.get(node)
     proposer = owner.address if owner else get_paid_account(world, node, at_us)
-    index = get_index(world)
-    count, _ = index.get_earnings(proposer, head)
-    balance = world.ledger.state(head.hash).get_account(proposer).balance
-    return NamedValue(
-        "rewards", "rewards", f"{plural(count, 'block')} · {format_coins(balance, world.setup.ledger, 3)}"
-    )
+    count, earned = get_index(world).get_earnings(proposer, head)
+    return NamedValue("rewards", "rewards", f"{plural(count, 'block')} · {format_coins(earned, world.setup.ledger, 3)}")
 
 
 # Peers -----------------------------------------------------------------------------------------------------------

@@ -17,6 +17,7 @@ from app.figures.wallet import Entry
 from app.run import csv_export
 from app.run.address_holders import NO_LABELS, Holders
 from app.run.advice import get_advice
+from app.run.blocks.heads import name_block
 from app.run.csv_export import format_number, make_harmless
 from app.run.lookalikes import find_distinct_parts
 from app.run.payments.action_words import describe_action
@@ -154,7 +155,7 @@ def build_income_entry(income: Income, ledger: LedgerParameters, *, is_narrow: b
     change = format_signed(income.amount, ledger, 2 if is_narrow else 4)
     note = describe_income(income, 4)
     if income.is_one_sided:
-        note = f"block {income.block.height} is on your side only"
+        note = f"block {name_block(income.known.world, income.block, income.known.at_us)[1:]} is on your side only"
     elif income.is_paid and not is_narrow:
         first = income.credits[0].block
         last = income.block

@@ -38,6 +38,12 @@ def test_reads_actions_from_a_pipe_and_prints_captions(tmp_path: Path) -> None:
     assert lines[2:-1] == sorted(lines[2:-1], key=lambda line: line[:5])
 
 
+def test_nodes_are_connected_again_only_when_the_last_cut_ends(tmp_path: Path) -> None:
+    lines = narrate(tmp_path, "20s partition half for 1m\n60s partition half for 1m\n")
+    assert [line[:5] for line in lines if "another goes on" in line] == ["01:20"]
+    assert [line[:5] for line in lines if "connected again" in line] == ["02:00"]
+
+
 def test_announces_no_fork_for_a_partition_that_leaves_one_chain(tmp_path: Path) -> None:
     output = "\n".join(narrate(tmp_path, "20s partition bridge for 30s\n60s partition europe-asia for 30s\n"))
     assert "off from the others" not in output

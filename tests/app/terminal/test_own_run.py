@@ -70,7 +70,7 @@ class User:
         self.saves = Saves(get_saves())
         self.runs = []
         self.named = {}
-        self.quizzes = []
+        self.quizzes = {}
         self.shown = self.own = self.class_run = None
 
     # What she does in a run
@@ -125,7 +125,11 @@ class User:
         await self.app.run_command("run.serve")
         await self.player.expect(Dialog)
         await self.player.press("escape")
+        await self.player.until(lambda: not isinstance(self.app.run_shown.notes, str))
         self.room = self.app.run_shown.notes
+        self.own = self.shown
+        self.shown.is_replay = False
+        await self.arrive()
         self.class_run = self.shown
         self.shown.class_number = self.shown.class_number or next(self.numbers)
         await self.quiz()
@@ -144,7 +148,10 @@ class User:
             await ask("PUT", "/class/question", teacher, ask=f"quiz {number}", answers=["a", "b"], is_poll=False)
             await ask("POST", "/class/me/vote", student, answer=number % 2)
             await ask("DELETE", "/class/question", teacher)
-        self.quizzes.append(json.loads(self.room.build_notes())["closed_questions"][-1])
+        *earlier, latest = json.loads(self.room.build_notes())["closed_questions"]
+        quizzes = self.quizzes.setdefault(self.shown.class_number, [])
+        assert earlier == quizzes, "the class goes on without some of its answers"
+        quizzes.append(latest)
         await self.pay()
 
     # Where she goes
@@ -264,7 +271,7 @@ class User:
         elif self.class_run is None:
             acts += [self.take_lesson]
             if not run.is_lesson:
-                acts += [self.host if run is self.own else self.adopt]
+                acts += [self.host if run is self.own else self.dice.choice([self.host, self.adopt])]
         return self.dice.choice(acts)
 
     async def work(self, steps):
@@ -321,7 +328,7 @@ class User:
         assert {run.caption for run in self.runs} <= captions, "a caption is lost"
         notes = [json.loads(part.text) for run in stored for part in run.highlights if part.kind == "notes"]
         quizzes = [quiz for kept in notes for quiz in kept["closed_questions"]]
-        assert [quiz for quiz in self.quizzes if quiz not in quizzes] == [], "a class's answers are lost"
+        assert all(quiz in quizzes for asked in self.quizzes.values() for quiz in asked), "a class's answers are lost"
 
 
 @pytest.mark.parametrize("seed", range(SEEDS))

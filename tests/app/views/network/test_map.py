@@ -258,6 +258,12 @@ def test_rewards_count_the_blocks_on_its_own_branch(run: Simulation) -> None:
         assert value.startswith(f"{found} block")
 
 
+def test_rewards_leave_out_the_other_coins_of_the_paid_account(run: Simulation) -> None:
+    run = run.copy()
+    run.submit(c.SetPayee(0, run.world.faucet.address))
+    assert {field.key: field for field in build_fields(run, 0, run.now_us)}["rewards"].value == "0 blocks · 0 CR"
+
+
 def test_lag_reflects_the_latest_command(run: Simulation) -> None:
     assert get_lag_us(run, 4, TimeUs(60 * SECOND)) == 0
     assert get_lag_us(run, 4, run.now_us) == 2 * SECOND

@@ -33,7 +33,7 @@ async def test_a_miner_sees_its_rewards_and_why_one_is_gone(tmp_path: Path, size
         await mine(player, 0, 1)
         await mine(player, 3, 2)
         assert "not paid" not in player.text, "its node still follows the block"
-        await player.see("block 9 is on your side only")
+        await player.see("block 9′ is on your side only")
         player.app.submit(c.Heal())
         await player.advance(20)
         await player.see("not paid · block 9 lost a fork", "5 rewards", "3 rewards")
