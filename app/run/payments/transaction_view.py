@@ -33,6 +33,7 @@ from app.run.cache import per_world
 from app.run.faults.liveness import Liveness, get_groups, get_interval_us
 from app.run.payments.refusals import RefusedTransaction, list_refused
 from app.run.payments.token_approvals import Approval, read_approval
+from chain.access import Right
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Action, Deposit
 from chain.ledger.block import Receipt
@@ -373,11 +374,15 @@ class TransactionViews:
 
     @cached_property
     def unreachable(self) -> npt.NDArray[np.intp]:
-        """The running nodes from which the observing node is cut off."""
+        """The running nodes from which the observing node is cut off. Outsiders of a private network were never in."""
         assert self.node is not None
         groups = get_groups(self.world, self.at_us)
         running = self.world.network.links.get_online(self.at_us)
-        return np.extract(groups[running] != groups[self.node], running)
+        apart = np.extract(groups[running] != groups[self.node], running)
+        access = self.world.access
+        if access.is_public:
+            return apart
+        return np.extract([access.is_allowed(Right.READ, node, self.at_us) for node in apart.tolist()], apart)
 
     def get(self, submission: Submission) -> TransactionView:
         """Return the view of a transaction that was submitted by now."""

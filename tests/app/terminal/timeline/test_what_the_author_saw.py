@@ -115,6 +115,7 @@ async def test_a_slide_shows_what_its_author_saw(
     scenario, settings, slides = RUNS[name]
     run = build(apply_settings(read_shipped_scenario(scenario), settings), 7)
     monkeypatch.setattr(Program, "show_notice", lambda *_, **__: None)  # they take rows for some seconds
+    monkeypatch.setattr("app.terminal.views.explorer.mining.describe_mining", lambda _: "")  # no replay offers it
     seen = []
     async with start_still(seconds=20, run=run) as (app, pilot):
         app.run_shown.speed = run.scenario.view.speed  # as in its replay: the ripples on the map depend on it
