@@ -61,8 +61,8 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.switch", "", "Try another consensus", "Replay this run, with your payments and faults, under another protocol, and compare.", "app.page('timeline.switching:ask_protocol')", scope=RUN),
     CommandSpec("run.save", "ctrl+s", "Save the run", "Keep this run under a name, to watch it again later.", "app.page('timeline.saved_runs:ask_save')", scope=RUN),
     CommandSpec("run.open", "o", "Replay or open a run", "Replay a saved run, or start a network; rename or delete your saves.", "app.page('timeline.saved_runs:ask_open')", scope=RUN),
-    CommandSpec("run.own", "O", "Back to my network", "Leave a lesson, an attack or a recording, and return to your own run.", "app.page('timeline.own_run:open_own')", scope=RUN),
-    CommandSpec("run.adopt", "", "Make this my network", "Go on with this run as your own; a replay goes on from its end.", "app.page('timeline.own_run:adopt')", scope=RUN),
+    CommandSpec("run.own", "O", "Back to my network", "Leave a lesson, an attack or a recording, and return to your own run.", "app.page('shell.own_run:open_own')", scope=RUN),
+    CommandSpec("run.adopt", "", "Make this my network", "Go on with this run as your own; a replay goes on from its end.", "app.page('shell.own_run:adopt')", scope=RUN),
     CommandSpec("run.serve", "", "Let others join", "Let a class join this run, on phones and in terminals; or stop that.", "app.page('serve:ask_serve')", scope=RUN),
     CommandSpec("run.new", "N", "New run", "Choose scenario, protocol and parameters.", "app.page('timeline.new_run:NewRunScreen')", scope=RUN),
     # Where to

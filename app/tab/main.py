@@ -268,7 +268,7 @@ def open_own() -> None:
     """Return from a lesson or an attack to the visitor's own network."""
     app = visit.app
     if app is not None and app.session is not None and app.autosave.is_on and app.session.tag.is_visit:
-        app.call_later(app.action_page, "timeline.own_run:open_own")
+        app.call_later(app.action_page, "shell.own_run:open_own")
 
 
 def press(name: str) -> None:

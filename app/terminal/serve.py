@@ -13,8 +13,9 @@ from app.server.addresses import find_addresses
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused
 from app.terminal.shell.keys_in_force import describe_way
-from app.terminal.timeline.own_run import adopt
+from app.terminal.shell.own_run import adopt
 from app.terminal.widgets.qr_code import QrCode, get_qr_rows
+from app.timeline.slides import has_slides
 from chain.errors import ChainroomError
 from chain.simulation.payees import find_payee
 
@@ -28,6 +29,10 @@ PORT = 8000
 DIALOG_ROWS = 9
 """Rows that the dialog needs in addition to the QR code."""
 OTHER_CLASS = "This run belongs to another class. The one that you are serving waits in its own network."
+OTHER_BLOCKS = (
+    "The class gets a larger copy of this run. It has other blocks, so the captions may not fit. "
+    "To show them, present the original."
+)
 _serving: "WeakKeyDictionary[Program, tuple[Any, Classroom]]" = WeakKeyDictionary()
 """The server and its class, by program."""
 
@@ -100,6 +105,9 @@ class _SessionLink:
 
     def _share(self, session: Session) -> None:
         app = self._app
+        is_enlarged = session.simulation.world.node_count > app.world.node_count
+        if is_enlarged and session.tag.family == app.run_shown.tag.family and has_slides(session):
+            app.show_notice(OTHER_BLOCKS, "warning")
         app.session = app.class_run = session
         self._rejected = None
         relatives = (future for future in app.futures if future.tag.family == session.tag.family)
@@ -141,6 +149,8 @@ class _SessionLink:
             larger.tag = larger.tag.copy()
         if not room.host.session.is_lesson:
             room.lessons.own = room.host.session
+        elif not opened.is_lesson:
+            room.questions.close()
         self._app.futures = [future for future in self._app.futures if future is not opened]
         self._share(larger)
         room.open(larger, "Another run has been opened, or this one was turned back.")

@@ -22,7 +22,7 @@ from app.run.blocks.heads import get_node_head
 from app.run.csv_export import write_csv
 from app.run.payments.fee_estimates import NORMAL_TIP
 from app.run.payments.income import Income
-from app.run.payments.income_words import describe_fate, describe_income, name_income
+from app.run.payments.income_words import describe_income, describe_outcome, name_income
 from app.run.payments.payment import Payment, format_change, format_signed, read_payment
 from app.run.payments.transaction_words import describe_why, name_approval
 from app.views.wallet.batch_payments import FindAddress, parse_payments
@@ -65,7 +65,9 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
     table = [(format_clock(row.time_us), row.state, *_describe_row(row, holders)) for row in rows]
     unsettled = (view for view in views.values() if view.trouble or view.is_waiting)
     reasons = [f"{format_clock(view.submission.submitted_us)} {view.state}: {describe_why(view)}" for view in unsettled]
-    reasons += (f"{format_clock(row.time_us)} {row.state}: {describe_fate(row)}" for row in income if not row.is_paid)
+    reasons += (
+        f"{format_clock(row.time_us)} {row.state}: {describe_outcome(row)}" for row in income if not row.is_paid
+    )
     print_result(as_json, fields, [("TIME", "STATE", "WHO", "AMOUNT", "MEMO"), *table], *reasons)
 
 
@@ -90,7 +92,7 @@ def _build_fields(row: Payment | Income, get_label: GetLabel) -> dict[str, objec
             "label": "",
             "block": row.block.height if row.is_paid else None,
             "address": None,
-            "why": describe_fate(row),
+            "why": describe_outcome(row),
         }
     return {
         "transaction": row.id.hex(),

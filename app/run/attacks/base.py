@@ -14,6 +14,7 @@ from chain.simulation import commands as c
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.fault_base import Fault, find_active
 from chain.simulation.partitions import find_main_group
+from chain.simulation.payees import find_payee
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
@@ -106,13 +107,19 @@ def list_able(world: World) -> set[int]:
     return find_main_group(world) if world.setup.rules_version >= 7 else set(range(world.node_count))
 
 
+def list_taken(world: World) -> set[int]:
+    """Return the nodes that must not be cast as attackers: those of participants, and the user's own miner."""
+    payee = find_payee(world, world.now_us)
+    return {*world.tables.owners, *([] if payee is None else [payee.node])}
+
+
 def choose_strongest(world: World) -> NodeId:
-    """Return the strongest online node, in a class preferably one without a participant."""
+    """Return the strongest online node, preferably one that is not taken."""
     held = get_holdings(world)
     links = world.network.links
-    owners = world.tables.owners
+    taken = list_taken(world)
     able = list_able(world)
-    return NodeId(max(held, key=lambda node: (links.is_online_now(node), node not in owners, node in able, held[node])))
+    return NodeId(max(held, key=lambda node: (links.is_online_now(node), node not in taken, node in able, held[node])))
 
 
 def choose_some(world: World, is_defended: bool) -> list[int]:

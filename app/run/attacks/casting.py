@@ -5,7 +5,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from app.run.attacks.base import list_able
+from app.run.attacks.base import list_able, list_taken
 from chain.simulation import commands as c
 from chain.simulation.double_spend_attack import compute_means, get_people
 from chain.simulation.world import World
@@ -24,11 +24,12 @@ def cast_theft(world: World, usual: c.DoubleSpend, others: Iterable[c.DoubleSpen
     if world.setup.rules_version < 7:
         return usual
     able = list_able(world)
+    taken = list_taken(world)
     owners = world.tables.owners
 
     def rank(theft: c.DoubleSpend) -> tuple[bool, bool, bool, bool]:
         home = theft.victim % world.node_count
-        return theft.node in able, home in able, theft.node not in owners, home not in owners
+        return theft.node in able, home in able, theft.node not in taken, home not in owners
 
     people = len(get_people(world))
     thefts = [theft for theft in (usual, *others) if theft.node < people and theft.node in world.consensus.agents]

@@ -4,7 +4,7 @@ from itertools import islice
 from typing import Final
 
 from app.base.formatting import plural
-from app.run.attacks.base import Attack, AttackStatus, choose_some, get_holdings
+from app.run.attacks.base import Attack, AttackStatus, choose_some, get_holdings, list_taken
 from chain.adversary.byzantine import Censoring
 from chain.simulation import commands as c
 from chain.simulation.world import World
@@ -15,7 +15,8 @@ def _build_cartel(world: World, is_defended: bool) -> list[c.Command]:
     """Leave out the students' nodes: what those do counts as their own choice, which no teacher's button ends."""
     members = choose_some(world, is_defended)
     if world.setup.rules_version >= 7:
-        members = [node for node in get_holdings(world) if node not in world.tables.owners][: len(members)] or members
+        taken = list_taken(world)
+        members = [node for node in get_holdings(world) if node not in taken][: len(members)] or members
     return [c.TurnByzantine(node, "censoring") for node in members]
 
 

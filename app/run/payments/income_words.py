@@ -56,7 +56,7 @@ def _list_parts(income: Income) -> list[tuple[str, int]]:
     return [*parts, ("uncles", for_uncles)] if for_uncles else parts
 
 
-def describe_fate(income: Income) -> str:
+def describe_outcome(income: Income) -> str:
     """Return what has become of the block of a row's latest credit, as the observer lived it."""
     known = income.known
     block = income.block
@@ -86,5 +86,5 @@ def explain_income(income: Income) -> Explanation:
         f"{format_signed(income.amount, ledger, None)} · {name_income(income)}: {income.state}",
         "ledger/subsidy" if is_for_blocks else "",
         tuple((name, format_coins(units, ledger)) for name, units in parts),
-        f"{describe_fate(income)} {_MEANINGS[income.source]}".strip(),
+        f"{describe_outcome(income)} {_MEANINGS[income.source]}".strip(),
     )

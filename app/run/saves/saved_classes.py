@@ -20,7 +20,7 @@ from app.run.saves.class_stamp import ClassStamp, read_stamp
 from app.run.saves.last_run import CLASS_NODES, open_session, save_killed
 from app.run.saves.states import get_notes, read_run
 from app.run.session import Session
-from app.run.tag import LESSON, read_tag
+from app.run.tag import LESSON, NO_LINK, read_tag
 from chain.errors import ChainroomError, CommandRefused, InvalidReplay, InvalidScenario, InvalidTransaction
 from chain.replay import read
 from chain.rules_version import RULES_VERSION
@@ -211,7 +211,7 @@ def grow(session: Session, count: int, *, adds_seats: bool = False) -> Session:
     key = "seats" if adds_seats or session.simulation.world.setup.seats else "network.nodes"
     run = _rebuild(session.simulation, f"{key}={count}")
     larger = Session(run, session.speed, session.is_playing, bookmarks=Bookmarks(session.bookmarks))
-    larger.tag = session.tag.derive()
+    larger.tag = replace(session.tag.derive(), save=NO_LINK)  # not even its past is that of the save
     larger.notes = session.notes
     larger.go_live()
     return larger

@@ -9,10 +9,10 @@ from app.course.catalogue import find_lesson, get_teaser, list_headings
 from app.course.editions.answers import find_question
 from app.course.glossary import find_entries, find_terms
 from app.course.hints import count_hints, iter_entries
-from app.course.history import gather_attempt, read_attempts, read_history
+from app.course.history import find_furthest, gather_attempt, get_full_name, read_attempts, read_history
 from app.course.lesson import Lesson, format_notes
 from app.course.records import compute_independence
-from app.course.runs import build_start, get_student, roll_seed
+from app.course.runs import build_start, get_lesson_name, get_student, roll_seed
 from app.course.sets import EXAM_RULE, build_set, list_results
 from app.course.syllabus import choose_next, list_exams
 from app.course.view import describe_step, describe_summary, find_price, find_rule
@@ -354,7 +354,7 @@ def _list_others(app: Program) -> tuple[Choice, ...]:
 def _do_other(app: Program, attempt: Attempt, key: str) -> None:
     """Leave the lesson, hide it, show it again, or show its notes or its story."""
     if key == "close":
-        app.action_page("timeline.own_run:open_own")
+        app.action_page("shell.own_run:open_own")
     elif key in ("stay", "open"):
         attempt.is_closed = key != "open"
     elif key == "notes":
@@ -396,8 +396,22 @@ def continue_lesson(app: Program, lesson: Lesson, student: str) -> bool:
 
 
 def open_listed(app: Program, name: str) -> None:
-    """Begin a lesson that was chosen from a list. Its file may have changed since."""
-    app.attempt(lambda: open_lesson(app, find_lesson(name)))
+    """Open a lesson that was chosen from a list. Its file may have changed since.
+
+    One that was left halfway goes on. Choosing the open one again starts it over.
+    """
+
+    def open_it() -> None:
+        lesson = find_lesson(name)
+        left = find_furthest(read_attempts(app.saves), get_full_name(lesson), "")
+        is_halfway = left is not None and left.steps > 0 and not left.is_done
+        is_open = get_lesson_name(app.run_shown.simulation) == lesson.name
+        if is_halfway and not is_open and app.class_run is None:
+            continue_lesson(app, lesson, "")
+        else:
+            open_lesson(app, lesson)
+
+    app.attempt(open_it)
 
 
 def open_lesson(app: Program, lesson: Lesson) -> None:

@@ -15,10 +15,10 @@ from app.run.saves.starting import DEFAULT_SCENARIO, Source
 from app.run.session import Session
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.shell.keys_in_force import find_key
+from app.terminal.shell.own_run import adopt
 from app.terminal.timeline.bookmarks import build_share_dialog
 from app.terminal.timeline.follow import FollowPage, follow_transaction
 from app.terminal.timeline.key_card import build_key_card, build_last_card
-from app.terminal.timeline.own_run import adopt
 from app.terminal.timeline.switching import replay_under
 from app.terminal.views.wallet.accounts import get_coins
 from app.terminal.wallet_dialogs.holders import get_holders

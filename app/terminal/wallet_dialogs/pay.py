@@ -242,7 +242,7 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
             )
         )
     ):
-        app.show_notice(f"Scheduled. Press {name_entry('Scheduled payments')} to see them all.")
+        app.show_notice(f"Scheduled. Press {name_entry('Scheduled payments', 'f10')} to see them all.")
         form.fill()
 
 

@@ -58,7 +58,10 @@ def build_transaction_page(
     if record is None or record.submitted_us > at_us:
         return _build_refused_page(simulation, holders, transaction, at_us)
     sender = holders.get(record.signed.sender)
-    status = get_status(world, record, at_us, is_yours=sender is not None and sender.kind == "own account")
+    is_own_node = world.network.links.is_online(record.origin, at_us)  # otherwise the wallet has changed its node
+    status = get_status(
+        world, record, at_us, is_yours=is_own_node and sender is not None and sender.kind == "own account"
+    )
     view = status.view
     interaction = None
     tables: list[Table[Any]] = []

@@ -98,6 +98,12 @@ class Payments:
         running = (node for node in range(world.node_count) if world.network.links.is_online(node, at_us))
         return NodeId(next(running, 0))
 
+    def describe_stand_in(self) -> str:
+        """Say so if the wallet has had to change its node, since the other one may be on another side."""
+        if self._node is not None or not self.node:
+            return ""
+        return f"n00 is off, so this is what n{self.node:02d} knows."
+
     def compute_account(self, address: Address, most: int = MAX_SHOWN) -> AccountView:
         """Return an address's balance and newest payments as the wallet's node sees them."""
         return compute_account(self.world, self.node, self.session.cursor_us, address, most)

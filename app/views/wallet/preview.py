@@ -1,8 +1,10 @@
 """The preview of a transaction that the user's wallet is about to sign."""
 
 from app.run.address_holders import Holders
+from app.run.blocks.index import get_index
 from app.run.contracts.preview import build_preview
-from app.run.payments.signing_warnings import Preview
+from app.run.payments.signing_warnings import Preview, SigningWarning
+from app.run.payments.transaction_view import TransactionViews
 from app.views.wallet.payments import Payments
 from chain.ledger.transaction import Transaction
 from chain.units import Address
@@ -12,7 +14,7 @@ def preview_in_wallet(payments: Payments, sender: Address, transaction: Transact
     """Return the preview of a wallet's transaction, with its names and the history of all its accounts."""
     world = payments.world
     wallets = payments.wallets
-    return build_preview(
+    preview = build_preview(
         world,
         payments.node,
         payments.session.cursor_us,
@@ -22,3 +24,17 @@ def preview_in_wallet(payments: Payments, sender: Address, transaction: Transact
         accounts=[account.address for account in wallets.get_all() if not account.is_watch_only],
         known_tokens=[holding.token for holding in payments.list_holdings(sender)],
     )
+    return preview._replace(warnings=(*_warn_of_rival(payments, sender, transaction), *preview.warnings))
+
+
+def _warn_of_rival(payments: Payments, sender: Address, transaction: Transaction) -> list[SigningWarning]:
+    """A nonce seems free if the wallet's node hasn't heard of the payment that has it. Speeding up is no such case."""
+    views = TransactionViews(payments.world, payments.session.cursor_us, payments.node)
+    if any(signed.transaction.nonce == transaction.nonce for signed in views.get_sent(sender).pending):
+        return []
+    for rival in get_index(payments.world).get_sent(sender, transaction.nonce):
+        is_unheard = rival.submitted_us <= views.at_us < rival.spread.arrival[payments.node]
+        if is_unheard and views.get(rival).is_waiting:
+            earlier = f"Your payment through n{rival.origin:02d} has the same nonce"
+            return [SigningWarning("loss", f"{earlier}, so only one of the two can be paid.")]
+    return []

@@ -14,6 +14,7 @@ from app.terminal.shell.forms import Dialog
 from tests.app.conftest import get_text
 from tests.app.server.test_class_lifecycle import find_traces
 from tests.helpers.quiet_pilot import in_menu, wait_until
+from tests.helpers.wallet_player import play
 
 
 @pytest.mark.parametrize("way", ["recording", "past"])
@@ -116,3 +117,16 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
             with pytest.raises(httpx2.ConnectError):
                 await client.get(url)
     assert find_traces(tmp_path, "Pupil 1") == []
+
+
+async def test_a_class_joins_a_recording_at_its_end_and_the_teacher_hears_of_the_copy(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    for name, value in {"find_addresses": tuple, "PORT": 0}.items():
+        monkeypatch.setattr(f"app.terminal.serve.{name}", value)
+    async with play(tmp_path, document=Saves(get_shipped_saves()).read("a-fork")) as player:
+        await player.press(*in_menu("Let others join"))
+        await player.see("the captions may not fit")
+        room = player.session.notes
+        async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1", timeout=None) as client:
+            assert (await client.post("/join", json={"code": room.codes.compute(), "name": "Ana"})).status_code == 201
+        assert (room.host.world.node_count, room.host.hold) == (40, "")

@@ -63,7 +63,7 @@ def start_attack(app: WalletProgram, key: str | None) -> None:
     if not key:
         return
     if "/" in key:
-        app.open_run(parse_choice(key))
+        app.open_run(parse_choice(key)._replace(is_visit=True))
     elif key == OWN_RACE.key:
         _ask_race(app)
     else:

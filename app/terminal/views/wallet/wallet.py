@@ -21,7 +21,7 @@ from app.base.models import Cell, Explanation
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, wrap
 from app.run.address_holders import Holders, write_address
-from app.run.faults.healing import heal
+from app.run.faults.healing import can_heal, heal
 from app.run.payments.fee_estimates import FeeChoice
 from app.run.payments.income import Income
 from app.run.payments.income_words import explain_income
@@ -320,6 +320,7 @@ class WalletView(Panels, View):
         )
         if not (has_form and self._is_folded):  # a small window needs these rows for the form
             lines += ([(line, "text")] for line in wrap(describe_income(self.app, account.address), cells) if line)
+            lines += ([(line, "warning")] for line in wrap(payments.describe_stand_in(), cells) if line)
         if lending:
             lines.append([(lending, "muted")])
         elif not has_form:  # which would say so
@@ -418,8 +419,8 @@ class WalletView(Panels, View):
 
     @on(Button.Pressed, "#send-heal")
     def action_heal(self) -> None:
-        if self.form.outlook.outage is None:
-            self.app.show_notice("The network is neither halted nor split.")
+        if self.form.outlook.outage is None and not can_heal(self.app.run_shown):
+            self.app.show_notice("There is nothing that you can heal here now.")
         else:
             self.app.attempt(partial(heal, self.app.run_shown))
 

@@ -139,3 +139,33 @@ async def test_automatic_saves_of_an_earlier_release_stay_when_their_runs_go_on(
         assert {*titles[titles.index("earlier states of your runs") + 1 :]} == {*names}
         await quit_program(player)
     assert [(home / "saves" / f"{name}.json").read_bytes() for name in names] == [file.read_bytes() for file in files]
+
+
+async def test_an_attack_spares_the_own_miner_and_one_in_another_run_is_a_visit(home):
+    async with play(home, (80, 24), scenario="sandbox") as player:
+        await choose(player, "Mine into my wallet")
+        await player.press("a", *"take a payment", "enter")
+        mining, theft, *_ = (entry.command for entry in player.session.simulation.log)
+        assert theft.node != mining.node
+        await change_run(player, "a", *"sign two", "enter")
+        await change_run(player, "O")
+        assert player.session.simulation.scenario.name == "sandbox"
+
+
+async def test_a_lesson_that_was_left_halfway_goes_on_and_can_be_started_over(home):
+    async with play(home, (80, 24), scenario="quiet") as player:
+
+        async def count_steps():
+            await player.press("M")
+            await player.type("Lesson: Keys and recovery phrases")
+            await change_run(player, "enter")
+            return len(player.app.find_attempt().progress.reached)
+
+        await count_steps()
+        await player.press("enter", "enter")
+        player.app.find_attempt().show()
+        await player.until(lambda: player.app.find_attempt().progress.reached)
+        await change_run(player, "O")
+        assert await count_steps() == 1
+        await player.press("escape")
+        assert await count_steps() == 0

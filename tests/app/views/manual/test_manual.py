@@ -65,7 +65,7 @@ async def test_searches_the_manual_and_follows_its_links(start_still: Any) -> No
         await app.wait_until(lambda: isinstance(app.screen, ManualContents))
         await pilot.pause()
         await pilot.press("enter", "pagedown")
-        await app.wait_until(lambda: "A comparison then shows" in app.get_text())
+        await app.wait_until(lambda: "Mine your own coins" in app.get_text())
         await pilot.press("pageup", "right", "enter")
         await app.wait_until(lambda: "Manual · Saving and replaying runs" in app.get_text())
 

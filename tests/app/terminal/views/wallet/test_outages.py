@@ -7,7 +7,7 @@ from app.run.faults.syntax import parse_fault
 from app.run.saves.starting import read_shipped_scenario
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.scenario import apply_settings
-from tests.helpers.wallet_player import play
+from tests.helpers.wallet_player import play, play_with_coins
 
 HALT = parse_fault("stop n01 n02 n03 n04 n05 n06")
 WHY = "▲ 6 of 12 validators are off, and 9 must vote."
@@ -53,3 +53,18 @@ async def test_form_and_review_say_why_a_payment_waits_and_heal(home):
         await player.see(WHY, "only the teacher")
         assert "Heal f4" not in player.text
         assert sent == []
+
+
+async def test_a_wallet_that_has_changed_sides_says_so_warns_of_a_used_nonce_and_heals(home):
+    async with play_with_coins(home) as player:
+        player.app.submit(parse_fault("partition n00"))
+        await player.pay("Ana", "5")
+        assert "same nonce" not in player.text
+        await player.sign()
+        player.app.submit(parse_fault("stop n00"))
+        await player.advance(1)
+        await player.see("n00 is off, so this is what n01 knows.")
+        await player.pay("Omar", "6")
+        await player.see("Your payment through n00 has the same nonce")
+        await player.press("escape", "f4")
+        assert not can_heal(player.session)
