@@ -283,6 +283,7 @@ class User:
             self.player = Player(app, pilot)
             await self.player.until(lambda: not app.life_cycle.is_starting)
             await (self.resume() if self.runs else self.start_network())
+            await self.check()
             while steps and steps.pop() and (act := self.choose()):
                 print(act.__name__)
                 await act()
@@ -306,7 +307,6 @@ class User:
         self.shown = self.class_run if is_class else self.last
         self.class_run = None
         await self.arrive()
-        await self.check()
 
     async def check(self):
         session = self.app.run_shown
