@@ -40,6 +40,8 @@ class _Shot(NamedTuple):
 class _Stage(ChainroomApp):
     """The interface without a running clock."""
 
+    is_visiting = False  # a picture has no way back
+
     def start_clock(self) -> None:
         """Leave the clock stopped."""
 

@@ -68,17 +68,8 @@ async def ask_serve(app: "Program") -> None:
     what = "the link to your page. Open it in a browser, and keep it private"
     copy = FormButton("Copy the link to my page", lambda _: copy_text(app, link, what), "c")
     others = [FormButton("Stop", stop, "x"), copy]
-    app.push_screen(
-        Dialog(
-            Form(
-                f"A class: {room.controls.name}" if room.controls.name else "A class",
-                lead,
-                picture,
-                "OK",
-                others=others,
-            )
-        )
-    )
+    title = f"A class: {room.controls.name}" if room.controls.name else "A class"
+    app.push_screen(Dialog(Form(title, lead, picture, "OK", others=others)))
 
 
 class _SessionLink:
@@ -127,7 +118,8 @@ class _SessionLink:
     def drop_class(self) -> None:
         """Let go of the run of a class that has been replaced, or the program would save it again."""
         app = self._app
-        if app.class_run is not None and app.run_shown.tag.family == app.class_run.tag.family:
+        has_its_students = app.world.tables.owners and not app.is_closed_to_class(app.run_shown)
+        if app.session is app.class_run or has_its_students:
             self._share(self._room.host.session)
 
     async def _move_class(self, opened: Session) -> None:

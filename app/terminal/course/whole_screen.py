@@ -28,6 +28,7 @@ from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.header import draw_way_back
 from app.terminal.widgets.key_hints import Hint, KeyHints
 from app.terminal.widgets.keys import bind
 from chain.errors import ChainroomError
@@ -45,8 +46,6 @@ TALL: Final = 30
 WIDEST: Final = 140
 """As in the screen's style sheet."""
 SCROLLED_ROWS: Final = 3
-WAY_BACK_FROM: Final = 72
-"""Below this width, the header needs all its room for the title."""
 
 
 class LessonHeader(CanvasWidget):
@@ -71,9 +70,7 @@ class LessonHeader(CanvasWidget):
         x = canvas.put(0, 0, " chainroom ", "brand") + 1
         end = canvas.width - cell_len(position) - 1
         canvas.put(end, 0, position, "muted")
-        if self.way_back and canvas.width >= WAY_BACK_FROM:
-            end -= cell_len(f"{self.way_back} my network   ")
-            canvas.put(canvas.put(end, 0, self.way_back, "key"), 0, " my network", "muted")
+        end = draw_way_back(canvas, end - 2, self.way_back) + 1
         canvas.put(x, 0, cut(clean(title), end - x - 1), "strong")
 
 

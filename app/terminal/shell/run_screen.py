@@ -25,7 +25,7 @@ from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program
 from app.terminal.widgets.canvas import LinesWidget
 from app.terminal.widgets.caption_bar import CaptionBar
-from app.terminal.widgets.header import HeaderBar
+from app.terminal.widgets.header import HeaderBar, TabBar
 from app.terminal.widgets.internals import BaseScreen, ToggleButton, get_key_bindings
 from app.terminal.widgets.invitation_bar import InvitationBar
 from app.terminal.widgets.key_hints import Hint, KeyHints
@@ -184,6 +184,8 @@ class RunScreen(Phased, BaseScreen):
         self.query_one(HeaderBar).show(bars.header)
         self.query_one(TransportBar).show(bars.transport)
         self.set_class(self.app.is_presenting, "-presenting")
+        for tabs in self.query_children(TabBar):  # presenter mode has no key line
+            tabs.show_way_back(name_key("run.own") if self.app.is_presenting and self.app.is_visiting else "")
         for node in (self, self.app):  # messages over a dialog keep clear of the column, too
             node.set_class(lesson is not None, "-taught")
         self.set_class(lesson is None and reminder is not None, "-reminded")

@@ -32,6 +32,15 @@ _STATES: Final = {
 _REPLAYING: Final = ("▸", "replaying", "good")
 
 
+def draw_way_back(canvas: Canvas, end: int, keys: str) -> int:
+    """Name the keys that end a visit before a column, if there are any and they have room. Return where they begin."""
+    if not keys or canvas.width < _NARROWEST:
+        return end
+    start = end - cell_len(f" {keys} my network")
+    canvas.put(canvas.put(start + 1, 0, keys, "key"), 0, " my network", "muted")
+    return start
+
+
 class HeaderBar(CanvasWidget):
     """``chainroom  sandbox  Proof of Work · public · 24 nodes   height 812 · final 806   02:14:37.250   ● live``."""
 
@@ -110,6 +119,7 @@ class TabBar(CanvasWidget):
 
     DEFAULT_CSS = "TabBar { height: 1; }"
     active: reactive[int] = reactive(0)
+    way_back = ""
 
     @dataclass
     class TabChosen(Message):
@@ -124,16 +134,23 @@ class TabBar(CanvasWidget):
     def show(self, active: int) -> None:
         self.active = active
 
+    def show_way_back(self, key: str) -> None:
+        """Name the key that ends a visit, or nothing."""
+        if key != self.way_back:
+            self.way_back = key
+            self.redraw()
+
     def draw(self, canvas: Canvas) -> None:
         """Draw the tabs. As room gets scarce, they lose their spaces, then their numbers, or at last their names."""
+        width = draw_way_back(canvas, canvas.width, self.way_back)
         names = list(self.names)
         numbers = [str(index + 1) for index in range(len(names))]
-        missing = sum(len(name) + 2 for name in names) - canvas.width
+        missing = sum(len(name) + 2 for name in names) - width
         if 0 < missing <= len(numbers):
             numbers = [""] * len(names)
         elif missing > 0:
             names = [name if index == self.active else "" for index, name in enumerate(names)]
-        spaces = (canvas.width - sum(len(name) + 2 for name in names)) // len(names)
+        spaces = (width - sum(len(name) + 2 for name in names)) // len(names)
         before = " " if spaces > 0 else ""
         after = " " if spaces > 1 else ""
         x = 0

@@ -196,8 +196,9 @@ class User:
         assert session.cursor_us == position[0] or (self.own.class_number and session.is_live)
 
     async def adopt(self):
+        await self.player.see("O my network")
         await self.app.run_command("run.adopt")
-        await self.player.until(lambda: "my network" not in self.player.text.splitlines()[-1])
+        await self.player.until(lambda: "O my network" not in self.player.text)
         self.own = self.shown
         self.shown.is_replay = False
         await self.arrive()
@@ -220,6 +221,8 @@ class User:
         await self.player.until(lambda: self.app.run_shown.catch_up_us is None)
         if self.app.is_in_lesson:
             await self.player.press("escape")
+        if not (run.is_replay or self.app.world.tables.owners):  # a branch from before the class came
+            run.class_number = 0
         if self.class_run is not None and run is self.own:
             await self.player.until(lambda: self.room.host.session is self.app.session)
             run.class_number = self.class_run.class_number
