@@ -12,6 +12,7 @@ Nothing later than that time is read, so the past looks as it did.
 tests/app/test_known_chain.py holds this against the nodes.
 """
 
+from bisect import bisect_left, insort
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial
 from typing import Literal, NamedTuple
@@ -50,6 +51,29 @@ _past_heads = per_world(dict[tuple[int | None, int], BlockRecord])
 """By observer and time. Pages ask for the same moments in every frame, and a fork choice may be slow."""
 _found_times = per_world(dict[tuple[object, ...], TimeUs])
 """The results of searches in time, each of which takes dozens of fork choices."""
+
+
+class _Arrivals:
+    """When the contested blocks have reached one observer. A long run has too many to ask each for every page."""
+
+    def __init__(self) -> None:
+        self._arrived: list[tuple[int, int]] = []
+        self._awaited: list[BlockRecord] = []
+
+    def update(self, known: "KnownChain") -> list[tuple[int, int]]:
+        """Return the time and height of each, in order. An arrival that is still to come may change."""
+        new = get_contested(known.world)[len(self._arrived) + len(self._awaited) :]
+        blocks = [*self._awaited, *new]
+        self._awaited = []
+        for block in blocks:
+            if (time_us := known.get_known_us(block)) <= known.world.now_us:
+                insort(self._arrived, (time_us, block.height))
+            else:
+                self._awaited.append(block)
+        return self._arrived
+
+
+_contested_arrivals = per_world(dict[int | None, _Arrivals])
 
 
 class KnownChain:
@@ -173,6 +197,7 @@ class KnownChain:
         """
         first_us = self.get_known_us(record)
         arrivals_us = [self.get_known_us(block) for block in self._list_deciding(record)]
+        arrivals_us += self._list_lower_arrivals(record.height, first_us)
         changes_us = [first_us, *arrivals_us, *(self._list_slots(first_us, max(arrivals_us)) if arrivals_us else ())]
         moments_us = {self.at_us, *changes_us, *(change_us - 1 for change_us in changes_us)}
         turns = []
@@ -188,16 +213,24 @@ class KnownChain:
         return turns
 
     def _list_deciding(self, record: BlockRecord) -> list[BlockRecord]:
-        """Return the known blocks that may have given a block another fate than it has now.
-
-        Lower ones count too, because a shorter branch can be heavier, or have more votes.
-        """
+        """Return the known blocks of the branches that may have given a block another status than it has now."""
         if self.is_on_chain(record):
             roots = [rival for rival in self._list_at(record.height) if rival is not record]
         else:
             roots = [self.world.tree.records[min(self._trace([record]))]]
-        lower = (block for block in get_contested(self.world) if block.height < record.height)
-        return [*filter(self.knows, (*lower, *roots, *self._iter_descendants(roots)))]
+        return [*filter(self.knows, (*roots, *self._iter_descendants(roots)))]
+
+    def _list_lower_arrivals(self, height: int, since_us: int) -> list[int]:
+        """Return when contested blocks below a height arrived, beginning with the last one before a time.
+
+        They count too, because a shorter branch can be heavier, or have more votes.
+        """
+        arrived = _contested_arrivals(self.world).setdefault(self.node, _Arrivals()).update(self)
+        start = bisect_left(arrived, (since_us,))
+        start = next((index for index in reversed(range(start)) if arrived[index][1] < height), start)
+        return [
+            time_us for time_us, other in arrived[start : bisect_left(arrived, (self.at_us + 1,))] if other < height
+        ]
 
     def _list_slots(self, first_us: int, last_us: int) -> list[int]:
         """Return the starts of the slots between two blocks, and of those in which the later one gets its votes."""
