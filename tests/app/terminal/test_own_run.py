@@ -317,7 +317,10 @@ class User:
         assert list_payments(log) == self.shown.payments, "another run is on the screen"
         assert get_caption(session.bookmarks) == self.shown.caption, "the run lacks a correction"
 
+        await self.player.until(lambda: not self.app.autosave._lock.locked())  # or this line would be left for later
         await self.app.write_journal()
+        if self.class_run is not None:
+            await self.room.host.finish_writing()
         saved = {name: read(self.saves.read(name)) for name in self.list_names()}
         for name, save in self.named.items():
             found = (list_payments(saved[name].commands), get_caption(saved[name].bookmarks))
