@@ -8,6 +8,7 @@ from typing import Final, Literal, NamedTuple
 from app.run.blocks.index import get_index
 from app.run.blocks.known_chain import KnownChain
 from app.run.cache import per_world
+from app.run.protocols.presentation import get_presentation
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.joining import is_voted
 from chain.simulation.world import World
@@ -16,13 +17,6 @@ from chain.units import Address, TimeUs
 Source = Literal["genesis", "block reward", "uncle reward", "reward", "withdrawal", "set balance"]
 IncomeState = Literal["final", "confirmed", "undecided", "lost"]
 
-_PAID_BY_PROTOCOL: Final[dict[str, Source]] = {
-    "ghost": "uncle reward",
-    "proof-of-stake": "withdrawal",
-    "delegated-proof-of-stake": "withdrawal",
-    "tendermint": "withdrawal",
-}
-"""What each protocol pays on top of the subsidy. Of a protocol file, we only know that it is a reward."""
 _FOLDED: Final[tuple[Source, ...]] = ("block reward", "uncle reward", "reward")
 
 
@@ -140,7 +134,7 @@ def _get_credits(world: World, address: Address) -> dict[Source, list[Credit]]:
 
 def _iter_rewards(world: World, block: BlockRecord, address: Address) -> Iterator[tuple[Source, Credit]]:
     execution = world.ledger.execution(block.hash)
-    source = _PAID_BY_PROTOCOL.get(world.consensus.name, "reward")
+    source = get_presentation(world).payout
     rewards = execution.rewards
     for_uncles = 0
     if source == "uncle reward":  # each is followed by the proposer's reward for naming the uncle

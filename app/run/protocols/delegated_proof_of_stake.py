@@ -252,6 +252,7 @@ def _add_candidates(board: Board) -> None:
 BITSHARES: Final = Presentation(
     title="Delegated Proof of Stake",
     short="DPoS",
+    payout="withdrawal",
     brief="a few elected producers take turns",
     rank=7,
     wording=Wording(

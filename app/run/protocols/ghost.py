@@ -53,6 +53,7 @@ def draw(board: Board) -> None:
 PRESENTATION = Presentation(
     title="GHOST",
     short="GHOST",
+    payout="uncle reward",
     brief="fast mining · final by depth",
     rank=8,
     wording=Wording(made="mined", turn=("next block",)),

@@ -354,6 +354,7 @@ def _describe_vote(board: Board, at: _Epoch, name: str, record: MessageRecord) -
 PRESENTATION = Presentation(
     title="Proof of Stake",
     short="PoS",
+    payout="withdrawal",
     brief="deposits · final after two epochs",
     rank=3,
     wording=Wording(

@@ -247,6 +247,7 @@ def _add_validators(board: Board, at: _Height, accused: list[int]) -> None:
 PRESENTATION: Final = Presentation(
     title="Tendermint",
     short="Tendermint",
+    payout="withdrawal",
     brief="votes · final at once",
     rank=2,
     wording=Wording(confirming="voting", final="decided", turn=("proposer",), progress=("prevotes", "precommits")),
