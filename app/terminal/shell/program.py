@@ -34,7 +34,6 @@ from app.base.storage.paths import get_saves, get_settings_file, get_shipped_sav
 from app.base.text import clean, fit
 from app.terminal.shell.accessibility import find_cursor, is_field
 from app.terminal.shell.input_queue import InputQueue
-from app.terminal.shell.keys_in_force import find_bindings
 from app.terminal.shell.life_cycle import LifeCycle
 from app.terminal.shell.output import Changes
 from app.terminal.shell.presses import PressGuard
@@ -414,7 +413,7 @@ class Program(BaseApp):
 
         protocol = self.run_shown.simulation.world.consensus.name
         named, page = _name_manual(why)
-        keys = () if self.screen.is_modal else find_bindings(self.screen).keys()
+        keys = () if self.screen.is_modal else self.screen.active_bindings.keys()
         self.push_screen(ExplanationModal(named, source=describe_rule(why.rule, protocol), page=page, keys_below=keys))
 
     def action_manual(self, page: str) -> None:
