@@ -7,7 +7,7 @@ even after the cursor, so callers must filter by time. It is not saved.
 from array import array
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
 from app.run.blocks.heads import get_canonical
@@ -39,7 +39,7 @@ class Selection(LazyList[TransactionRecord]):
 
     __slots__ = ("_indices", "_records")
 
-    def __init__(self, records: Sequence[TransactionRecord], indices: "array[int]") -> None:
+    def __init__(self, records: TransactionRecords, indices: "array[int]") -> None:
         self._records = records
         self._indices = indices
 
@@ -48,6 +48,10 @@ class Selection(LazyList[TransactionRecord]):
 
     def _build(self, position: int) -> TransactionRecord:
         return self._records[self._indices[position]]
+
+    def count_before(self, time_us: TimeUs) -> int:
+        """Return how many were submitted before a time, without unpacking any."""
+        return bisect_left(self._indices, self._records.count_submitted(time_us - 1))
 
     def merge(self, indices: Iterable[int]) -> "Selection":
         """Return them together with other transactions, in order of publication."""
@@ -97,9 +101,12 @@ class RunIndex:
 
     def update(self, world: World) -> None:
         """Add new records."""
-        blocks, transactions, records, invalid = self._counts
         self._records = world.transactions.records
         self._blocks = world.tree.records
+        counts = [len(world.tree), len(world.transactions), len(world.history.records), len(world.invalid_blocks)]
+        if counts == self._counts:  # a page asks dozens of times
+            return
+        blocks, transactions, records, invalid = self._counts
         for block in self._blocks[blocks:]:
             self._add_block(world, block)
             self._add_receipts(world, block)
@@ -116,12 +123,7 @@ class RunIndex:
                 self.refusals.setdefault(record.subject, []).append(record)
         for _, _, refused, _ in world.invalid_blocks[invalid:]:
             self.refused_blocks[refused.hash] = refused
-        self._counts = [
-            len(world.tree),
-            len(world.transactions),
-            len(world.history.records),
-            len(world.invalid_blocks),
-        ]
+        self._counts = counts
         if not self._branch:  # build the branch now, so that the first page does not wait for it
             self.get_branch(world.tree.get_best(world.now_us))
 
@@ -277,7 +279,9 @@ class RunIndex:
 
     def get_earnings(self, address: Address, head: BlockRecord) -> tuple[int, int]:
         """Return the number of an account's blocks on the branch of ``head``, and their total reward in units."""
-        paid = [units for record, units in self._proposed.get(address, ()) if self.is_on_branch(record, head)]
+        branch = self.get_branch(head)
+        lower = (entry for entry in self._proposed.get(address, ()) if entry[0].height <= head.height)
+        paid = [units for record, units in lower if branch[record.height] is record]
         return len(paid), sum(paid)
 
 

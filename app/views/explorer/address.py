@@ -2,6 +2,7 @@
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
+from itertools import filterfalse
 from typing import Any, Final, NamedTuple
 
 from app.base.commands import get_command, name_entry
@@ -117,7 +118,8 @@ def _build_fields(
     if blocks:
         count, units = index.get_earnings(address, head)
         known = KnownChain(world, at_us)
-        lost = sum(known.get_status(block) == "lost" and known.has_joined(block) for block in blocks)
+        beside = filterfalse(known.is_on_chain, blocks)
+        lost = sum(known.get_status(block) == "lost" and known.has_joined(block) for block in beside)
         note = plural(count, "block") + (f", {lost} lost" if lost else "")
         fields.append(NamedValue("rewards", "rewards", format_coins(units, ledger), "good", note=note, why=_REWARDS))
     creation = index.contracts.get(address)
@@ -222,7 +224,7 @@ class _History(LazyList[_Row]):
     def __init__(self, payments: Selection, income: list[Income]) -> None:
         self._payments = payments
         self._income = income
-        earlier = (bisect_left(payments, row.time_us, key=lambda record: record.submitted_us) for row in income)
+        earlier = (payments.count_before(row.time_us) for row in income)
         self._positions = [above + len(payments) - count for above, count in enumerate(earlier)]
 
     def __len__(self) -> int:

@@ -104,14 +104,14 @@ def _add(parts: list[ByteRange], data: bytes, name: str, value: str) -> None:
 
 
 def _add_struct(parts: list[ByteRange], value: msgspec.Struct, way: str) -> None:
-    fields = msgspec.structs.fields(value)
+    fields = msgspec.structs.asdict(value)
     tag = value.__struct_config__.tag
     count = len(fields) + (tag is not None)
     _add(parts, _encode_head(count), f"{way}array", f"{count} fields")
     if tag is not None:
         _add(parts, encode(tag), f"{way}tag", f"{tag}: {type(value).__name__}")
-    for field in fields:
-        _add_value(parts, getattr(value, field.name), way + field.name)
+    for name, field in fields.items():
+        _add_value(parts, field, way + name)
 
 
 def _add_value(parts: list[ByteRange], value: Any, way: str) -> None:
