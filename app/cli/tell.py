@@ -37,13 +37,14 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
     """Describe what happens in a run, one sentence per line.
 
     Meanwhile, type an action and press Enter: "pay 5 to Ana", "stop n03", "partition europe for 2m" or any other action
-    of a lesson. "30s stop n03" waits 30 seconds first. A file or pipe can provide the actions, too.
+    of a lesson. "30s stop n03" waits 30 seconds first. A file or pipe can provide the actions, too; each of its times
+    counts from the start.
 
     Enter alone pauses and continues, and Ctrl+C ends.
     """
     from app.base.formatting import format_clock
     from app.cli.sources import check_is_sound, read_source, reporting_failure, sets_chain_id
-    from app.run.saves.starting import build_session
+    from app.run.saves.starting import build_session, find_description
     from app.timeline.narrator import Narrator
     from chain.scenario import Scenario
     from chain.units import parse_span
@@ -65,7 +66,7 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
     reader.start()
     reader.join(0 if is_heard else PIPE_S)
     print_text(about.title)
-    print_text(about.description)
+    print_text(find_description(about))
     with suppress(KeyboardInterrupt), reporting_failure(session.simulation):
         _plan_actions(lines, narrator, 0, is_heard)
         for at_us, text in narrator.iter_sentences(until_us):

@@ -274,7 +274,8 @@ class ChainroomApp(NavigableProgram):
             if return_code > 128 and not (self.is_headless or os.isatty(0)):
                 os._exit(return_code)  # the window is closed, and Textual would wait until it can write to it
             message = "\n".join(filter(None, [*notices, problem]))
-            self.exit(return_code=1 if problem else return_code, message=Text(message) if message else None)
+            exit_code = 1 if problem else return_code
+            self.exit(return_code=exit_code, message=Text(message) if message else None)
             for child in active_children():  # experiments, whose next result Python would wait for
                 child.terminate()
 

@@ -16,7 +16,7 @@ from app.run.blocks.heads import get_canonical, get_finalized, get_node_head
 from app.run.blocks.known_chain import KnownChain
 from app.run.faults.side_words import name_present
 from app.run.faults.sides import list_sides
-from app.run.futures.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse
+from app.run.futures.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse, Stage
 from app.run.payments.action_words import describe_action
 from app.run.protocols.presentation import find_presentation
 from chain.consensus.block_tree import BlockRecord
@@ -34,6 +34,11 @@ JOINING_STEP_US: Final = SECOND // 10
 SHORTEST_US: Final = 10 * SECOND
 IDLE_US: Final = MINUTE
 """The time that is shown if there is no payment, or if one only waits."""
+_AFTER_UNDOING: Final[dict[Stage, str]] = {
+    "dropped": " for good",
+    "in a block again": ", then includes it anew",
+    "final": ", then includes it anew",
+}
 
 
 class TimedBlock(NamedTuple):
@@ -227,6 +232,8 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     is_canonical = course.state in ("confirmed", "final", "failed")
     if included is None and is_canonical:
         return f"puts {what} in a block, but not in your node's chain"
+    if included is None and course.state == "replaced":
+        return f"replaces {what} with another of the same nonce"
     if included is None and last.stage == "dropped":
         return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block has it"
     if included is None:
@@ -234,7 +241,7 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     wait = format_span(included.at_us - course.sent_us)
     paid = f"puts {what} in a block after {wait}"
     if course.is_undone:
-        return f"{paid} but undoes it{' for good' if last.stage == 'dropped' else ''}"
+        return f"{paid} but undoes it{_AFTER_UNDOING.get(last.stage, '')}"
     if not is_canonical:
         return f"{paid} but only on your node's own branch"
     if last.stage == "final" and course.is_one_sided:

@@ -15,6 +15,7 @@ from app.course.runs import get_lesson_name
 from app.course.wording import PHONE, fill_controls
 from app.run.lesson_records import read_record, read_records
 from app.run.saves.last_run import continue_document
+from app.run.saves.starting import find_description
 from app.run.session import Session
 from app.timeline.captions import build_caption
 from app.timeline.overview import build_overview
@@ -74,7 +75,7 @@ def build_handout(document: SaveDocument) -> str:
     parts += [_build_teachers_page(notes)] if notes else []
     title = _to_html(scenario.title)
     head = f'<meta charset="utf-8"><title>{title}</title><style>{STYLE}{CHAIN_STYLE}{LANES_STYLE}</style>'
-    body = f"<h1>{title}</h1><p>{_to_html(scenario.description)}</p>{''.join(parts)}"
+    body = f"<h1>{title}</h1><p>{_to_html(find_description(scenario))}</p>{''.join(parts)}"
     return f'<!doctype html><html lang="en"><head>{head}</head><body class="chainroom">{body}</body></html>\n'
 
 

@@ -186,7 +186,10 @@ def _describe_ending(world: World, number: int) -> str:
         return to_sentence(f"{name_location(fault.where, name)} are open again")
     if type(fault) not in ENDINGS:
         return to_sentence(describe_fault(fault, name, is_over=True))
-    return to_sentence(ENDINGS[type(fault)].format_map(_list_values(world, fault, name)))
+    values = _list_values(world, fault, name)
+    if fault.get_where().lower() == "minority":  # "fewer than half are running again" would say that most are not
+        values["where"] = "the nodes of the minority"
+    return to_sentence(ENDINGS[type(fault)].format_map(values))
 
 
 def _list_values(world: World, command: c.Command, name: NameNode) -> dict[str, object]:

@@ -202,7 +202,8 @@ def _describe_save(entry: SaveEntry, kind: str = "save") -> Choice:
         return Choice(key, entry.name, note, detail=_join(length, description))
     done = _describe_work(entry.summary)
     note = _join("" if done in entry.name else done, length, str(entry.summary.get("protocol", "")).replace("-", " "))
-    return Choice(key, entry.name, note, detail=_join(note, description))
+    is_inherited = any(line.detail == description for line in list_scenario_choices())  # its settings may differ
+    return Choice(key, entry.name, note, detail=_join(note, "" if is_inherited else description))
 
 
 def _join(*parts: str) -> str:

@@ -195,6 +195,15 @@ def list_scenario_choices() -> tuple[Choice, ...]:
     )
 
 
+def find_description(scenario: Scenario) -> str:
+    """Return a scenario's description, unless that was written for a packaged one with other nodes or rules."""
+    if scenario.name not in list_scenarios():
+        return scenario.description
+    shipped = read_shipped_scenario(scenario.name)
+    is_changed = shipped.consensus != scenario.consensus or shipped.network.nodes != scenario.network.nodes
+    return "" if is_changed and scenario.description == shipped.description else scenario.description
+
+
 def describe_scenario(name: str) -> str:
     """Return a packaged scenario's line in a list."""
     return SCENARIO_BRIEFS.get(name) or read_shipped_scenario(name).title

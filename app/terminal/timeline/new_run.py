@@ -16,7 +16,13 @@ from textual.widgets import Input, Select
 from app.run.new_run import RunParameter, build_scenario, list_parameters, read_seed, set_protocol, warn_of_memory
 from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.protocols.presentation import find_presentation, rank_protocols
-from app.run.saves.starting import DEFAULT_SCENARIO, Source, list_offered_scenarios, read_shipped_scenario
+from app.run.saves.starting import (
+    DEFAULT_SCENARIO,
+    Source,
+    find_description,
+    list_offered_scenarios,
+    read_shipped_scenario,
+)
 from app.terminal.shell.forms import Dialog, Field, Form, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.network.consensus import parse_hash_rate
@@ -75,7 +81,7 @@ class NewRunScreen(Dialog):
                 for parameter in list_parameters(scenario)
             ),
         ]
-        lead = scenario.description or scenario.title
+        lead = find_description(scenario) or scenario.title
         return Form(
             title="New run", lead=lead, fields=fields, button="Begin", act=self._begin_run, key="ctrl+s", width=104
         )

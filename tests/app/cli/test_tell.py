@@ -15,9 +15,9 @@ from chain.units import SECOND, TimeUs
 from tests.helpers.quiet_pilot import PATIENCE_S
 
 
-def narrate(home: Path, actions: str) -> list[str]:
+def narrate(home: Path, actions: str, *options: str) -> list[str]:
     done = subprocess.run(
-        [sys.executable, "-m", "app", "tell", "classroom", "--seed", "7", "--until", "3m"],
+        [sys.executable, "-m", "app", "tell", "classroom", "--seed", "7", "--until", "3m", *options],
         input=actions,
         capture_output=True,
         text=True,
@@ -30,12 +30,22 @@ def narrate(home: Path, actions: str) -> list[str]:
 def test_reads_actions_from_a_pipe_and_prints_captions(tmp_path: Path) -> None:
     lines = narrate(tmp_path, "pay 5 to Ana\n20s partition half for 1m\n")
     assert lines[0] == "Classroom"
+    assert lines[1].startswith("Twelve miners")
     assert "00:20 You cut half of the nodes off from the others." in lines
     assert lines[2] == "00:01 Your payment of 5 CR to Ana is waiting for a block."
     assert any("You paid Ana 5 CR. It is in block " in line for line in lines)
     assert any("All nodes follow one chain again." in line for line in lines)
     assert lines[-1] == "The end."
     assert lines[2:-1] == sorted(lines[2:-1], key=lambda line: line[:5])
+
+
+@pytest.mark.parametrize("setting", ["consensus.protocol=raft", "network.nodes=7"])
+def test_a_description_that_no_longer_fits_is_left_out(tmp_path: Path, setting: str) -> None:
+    assert "Twelve miners" not in "".join(narrate(tmp_path, "", "--set", setting))
+
+
+def test_the_return_of_a_minority_does_not_suggest_that_the_others_are_missing(tmp_path: Path) -> None:
+    assert "00:50 The nodes of the minority are running again." in narrate(tmp_path, "20s stop minority for 30s\n")
 
 
 def test_nodes_are_connected_again_only_when_the_last_cut_ends(tmp_path: Path) -> None:

@@ -134,7 +134,7 @@ def test_proof_of_work_undoes_what_tendermint_holds_back():
     assert list_stages(voting) == ["waiting", "final"]
     assert [bool(timed.block.mine) for timed in mining.stale].count(True) == 1
     assert not voting.stale
-    assert "but undoes it; Tendermint makes it wait" in heat.conclusion
+    assert "but undoes it, then includes it anew; Tendermint makes it wait" in heat.conclusion
     for size in ((76, 15), (116, 28)):
         picture = draw(heat, *size)
         assert all(text in picture for text in ("The network is cut", "✕ undone", "again", "stale", "✔ final", "0 s"))
@@ -163,6 +163,18 @@ def test_a_block_on_the_small_side_of_a_lasting_cut_is_not_called_safe():
     heat = race(play(is_cut=True, is_healed=False))
     assert "but only on your node's own branch;" in heat.conclusion
     assert {timed.block.state for timed in heat.lanes[0].stale} == {"pending"}
+
+
+def test_a_payment_that_was_sped_up_is_not_said_to_be_dropped():
+    run = play().copy()
+    ledger = run.world.ledger
+    base_fee = 2 * ledger.next_base_fee(run.world.get_canonical().hash)
+    payment = Transfer(Holders(run.world).find("Omar"), 5 * COIN)
+    faster = USER.copy().sign(ledger.parameters.chain_id, 0, payment, base_fee, tip=10_000)
+    run.submit(c.SubmitTransaction(0, encode_transaction(faster)))
+    result = compare(run, switch_to(run, "tendermint"))
+    result.heats = [[key] for keys in result.heats for key in keys]  # as in a small window
+    assert result.build_heat(0).conclusion.startswith("Proof of Work replaces your payment to Omar with another")
 
 
 def test_a_refused_payment_has_its_reason():
@@ -194,6 +206,8 @@ def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
         assert course.is_undone or 0 not in losers | later_losers
         assert finalisers <= later_finalisers
     assert heat.conclusion.count("but undoes it") == sum(course.is_undone for course in courses)
+    returned = [course for course in courses if course.is_undone and course.state in ("confirmed", "final")]
+    assert heat.conclusion.count("includes it anew") == len(returned)
     if heat.conclusion.startswith("Neither undoes"):
         assert all(course.final_us < NEVER and not course.is_undone for course in courses)
 
