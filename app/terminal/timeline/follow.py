@@ -171,7 +171,7 @@ class FollowPage(RunScreen):
             holders = get_holders(self.app, world)
             self.rail.show(build_heading(holders, journey.view), build_stops(world, journey))
             self.card.show(Captioner(world, holders, journey).build(), self._build_prompt(session, journey))
-            chain = build_chain(world, journey)
+            chain = build_chain(world, journey, self.app.list_mining_accounts())
             self.strip.show(chain)
             self.set_class(len(chain.followers) > 1 or journey.view.lost_block is not None, "-forked")
 

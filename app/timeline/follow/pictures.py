@@ -1,6 +1,7 @@
 """The pictures of a journey: its stages, the map, and the way from the mempool into the chain."""
 
 from collections import Counter
+from collections.abc import Collection
 from typing import Final
 
 import numpy as np
@@ -23,7 +24,7 @@ from chain.network.propagation import Spread
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
-from chain.units import NodeId, TimeUs
+from chain.units import Address, NodeId, TimeUs
 
 MAX_ASKED_NODES: Final = 64
 """In larger networks, nodes are not asked one by one whether they have dropped it, or consider it final."""
@@ -162,8 +163,11 @@ def _is_final_for(world: World, journey: Journey, node: int, block: BlockRecord)
 # From the mempool into the chain -------------------------------------------------------------------------------------
 
 
-def build_chain(world: World, journey: Journey) -> ChainPicture:
-    """Return the mempool of the transaction's node, and all branches up to its newest confirmation."""
+def build_chain(world: World, journey: Journey, paid: Collection[Address] = ()) -> ChainPicture:
+    """Return the mempool of the transaction's node, and all branches up to its newest confirmation.
+
+    Blocks that pay an account in ``paid`` are marked as the user's.
+    """
     view = journey.view
     at_us = journey.at_us
     mine = () if view.record is None else (view.record,)
@@ -172,12 +176,12 @@ def build_chain(world: World, journey: Journey) -> ChainPicture:
     top = min(head.height, get_canonical(world, end_us).height) if end_us < at_us else head.height
     is_current = top == head.height
     low = top - SHOWN_HEIGHTS
-    blocks = build_tree(world, at_us, low=low, high=top + SHOWN_HEIGHTS if is_current else top, mine=mine)
+    blocks = build_tree(world, at_us, low=low, high=top + SHOWN_HEIGHTS if is_current else top, mine=mine, paid=paid)
     is_loss_recent = view.undecided_block is None and view.confirmations <= NEWS_CONFIRMATIONS
     carrier = view.lost_block if view.lost_block is not None and is_loss_recent else journey.block
     if carrier is not None and carrier.height <= low:
         high = min(carrier.height, low - 1)
-        blocks = (*build_tree(world, at_us, low=carrier.height - 1, high=high, mine=mine), *blocks)
+        blocks = (*build_tree(world, at_us, low=carrier.height - 1, high=high, mine=mine, paid=paid), *blocks)
     return ChainPicture(
         blocks=blocks,
         followers=list_followers(world, at_us) if is_current else (),

@@ -51,6 +51,9 @@ async def test_a_newcomer_mines_pays_changes_the_account_and_stops(tmp_path: Pat
         assert player.wallet.view.balance.confirmed == reward.subsidy + reward.tips
         await player.pay("Omar", "2")
         await player.sign()
+        await choose(player, "follow")
+        await player.see("Throwaway → Omar", "★yours")
+        await player.press("escape", "end")
         await player.press("W")
         await choose(player, "earn")
         await player.until(lambda: app.world.tables.proposers[0] == app.wallets.accounts[1].address)
