@@ -40,6 +40,11 @@ CHECK_WORK: Final = 100
 UNEXPLAINED: Final = "That doesn't solve it yet."
 
 
+def is_for_each_student(lesson: Lesson, step: Step) -> bool:
+    """Return whether everyone in a class does a step in their own wallet."""
+    return is_personal(step.goal) and not (step.one_for_all or lesson.needs_program)
+
+
 class Progress:
     """The steps completed in a run."""
 

@@ -9,7 +9,7 @@ from app.course.forms import is_plain_payment, read_amount
 from app.course.goals import evaluate_goal, is_personal
 from app.course.lesson import Lesson, Step, Values, adapt_lesson, name_controls
 from app.course.payment_goal import iter_own
-from app.course.progress import Progress
+from app.course.progress import Progress, is_for_each_student
 from app.course.records import find_first
 from app.course.wording import Reader
 from app.run.lesson_records import LessonRecord
@@ -40,7 +40,7 @@ class ClassProgress(Progress):
 
     def is_for_each(self, step: Step) -> bool:
         """Return whether each person has to do a step."""
-        return is_personal(step.goal) and not (step.one_for_all or self.lesson.needs_program or self.is_demonstrated)
+        return is_for_each_student(self.lesson, step) and not self.is_demonstrated
 
     @property
     def has_setbacks(self) -> bool:

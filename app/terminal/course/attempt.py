@@ -12,7 +12,7 @@ from app.base.storage.accounts import WalletAccount
 from app.course.catalogue import find_lesson_of
 from app.course.driver import LessonRun
 from app.course.lesson import Lesson, Values
-from app.course.progress import Progress
+from app.course.progress import Progress, is_for_each_student
 from app.course.runs import get_lesson_name, get_student
 from app.course.saving import save_lesson
 from app.course.sets import LessonSet, find_set
@@ -28,8 +28,8 @@ HURRY: Final = 10
 """How many times faster the clock runs after each press of enter."""
 RETRY_S = 3.0
 """Time between attempts to save a lesson after one has failed."""
-_get_missing: Final = per_world(set[str])
-"""The lessons of a run that could not be read."""
+_get_lessons: Final = per_world(dict[str, Lesson | None])
+"""A run's lesson by its name; None if it could not be read."""
 
 
 class Position(NamedTuple):
@@ -140,18 +140,36 @@ class Attempt(LessonRun):
 
 
 def get_attempt(session: Session) -> Attempt | None:
-    """Return the session's attempt; None if the run is not a lesson, or if its lesson no longer exists."""
-    if attempt := next((guide for guide in session.guides if isinstance(guide, Attempt)), None):
-        return attempt
+    """Return the session's attempt; None if the run has no lesson, or one that is left to a class."""
+    attempt = next((guide for guide in session.guides if isinstance(guide, Attempt)), None)
+    lesson = _find_lesson(session) if attempt is None else attempt.written
+    if lesson is not None and not _is_left_to_class(lesson, session):
+        return attempt or Attempt(lesson, session)
+    if attempt is not None:  # the first student has joined
+        session.guides.remove(attempt)
+    return None
+
+
+def find_class_lesson(session: Session) -> Lesson | None:
+    """Return the run's lesson if this terminal has no part in it."""
+    lesson = _find_lesson(session)
+    return lesson if lesson is not None and _is_left_to_class(lesson, session) else None
+
+
+def _is_left_to_class(lesson: Lesson, session: Session) -> bool:
+    """Where each student does a step, an attempt that is none of theirs would take their payments for its own."""
+    is_onlooker = bool(session.simulation.world.tables.owners) and session.send is None
+    return is_onlooker and any(is_for_each_student(lesson, step) for step in lesson.step)
+
+
+def _find_lesson(session: Session) -> Lesson | None:
     name = get_lesson_name(session.simulation)
-    missing = _get_missing(session.simulation.world)
-    if not name or name in missing:
-        return None
-    try:
-        return Attempt(find_lesson_of(session.simulation), session)
-    except ChainroomError:
-        missing.add(name)
-        return None
+    known = _get_lessons(session.simulation.world)
+    if name and name not in known:
+        known[name] = None
+        with suppress(ChainroomError):
+            known[name] = find_lesson_of(session.simulation)
+    return known.get(name)
 
 
 @contextmanager

@@ -18,7 +18,7 @@ from app.course.lesson import Lesson, Step
 from app.course.runs import get_save_name, get_student
 from app.course.view import RECORDED, ResultView, StepView, describe_step, describe_summary, find_rule
 from app.run.session import Asked, Session
-from app.terminal.course.attempt import Attempt, get_attempt
+from app.terminal.course.attempt import Attempt, find_class_lesson, get_attempt
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import Program
@@ -48,7 +48,9 @@ def build_column(app: Program) -> Content | None:
     asked = session.asked
     if asked is not None and (attempt is None or asked.own is None or asked.right is not None):
         return _join(_build_question(asked))
-    if attempt is None or attempt.is_closed or attempt.has_screen:
+    if attempt is None:
+        return _build_class_note(app)
+    if attempt.is_closed or attempt.has_screen:
         return None
     lesson = attempt.lesson
     reached = sum(record.time_us <= session.cursor_us for record in attempt.progress.reached)
@@ -76,6 +78,22 @@ def build_column(app: Program) -> Content | None:
     if takes_enter(app, attempt):
         needed = [*map(_mark_enter, needed)]
     return _fit(optional, needed, app.size.height)
+
+
+def _build_class_note(app: Program) -> Content | None:
+    """Tell the teacher where to lead a lesson in which each student acts."""
+    session = app.run_shown
+    lesson = find_class_lesson(session)
+    if lesson is None or session.replay is not None or session.is_copy:
+        return None
+    return _join(
+        [
+            (lesson.title, "bold $primary"),
+            ("A class takes this lesson, and each student does its steps. You lead it from your page.", PROSE),
+            (f"For its link, press {describe_way(app, 'run.serve')}.", "bold"),
+            (f"{OWN}  leave the lesson", OFFER),
+        ]
+    )
 
 
 def _describe_reached(attempt: Attempt, index: int) -> Part:

@@ -130,3 +130,33 @@ async def test_a_class_joins_a_recording_at_its_end_and_the_teacher_hears_of_the
         async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1", timeout=None) as client:
             assert (await client.post("/join", json={"code": room.codes.compute(), "name": "Ana"})).status_code == 201
         assert (room.host.world.node_count, room.host.hold) == (40, "")
+
+
+async def test_the_serving_terminal_takes_no_students_step_for_its_own(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    for name, value in {"find_addresses": tuple, "EVERYWHERE": "127.0.0.1", "PORT": 0}.items():
+        monkeypatch.setattr(f"app.terminal.serve.{name}", value)
+    program = ChainroomApp("class", saves=lambda: Saves(tmp_path, get_shipped_saves()))
+    async with program.run_test(size=(80, 24)) as pilot:
+        await wait_until(lambda: program.session)
+        await pilot.press(*in_menu("Let others join"))
+        await wait_until(lambda: isinstance(program.screen, Dialog))
+        await pilot.press("escape")
+        room = program.session.notes
+        async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1", timeout=None) as client:
+            for name in ("Ben", "Ana"):
+                (await client.post("/join", json={"code": room.codes.compute(), "name": name})).raise_for_status()
+        await pilot.press("i")
+        await pilot.type("Your first payment")
+        await pilot.press("enter")
+        await wait_until(lambda: program.session.is_lesson and program.session is room.host.session)
+        session = program.session
+        blocks = len(room.host.world.tree)
+        session.speed = 100
+        session.is_playing = True
+        await wait_until(lambda: len(room.host.world.tree) > blocks + 6 or not session.is_playing)
+        assert session.is_playing, "the students wait for their coins"
+        await wait_until(lambda: "A class takes this" in get_text(program))
+        assert not program.saves.is_own("your-first-payment")
+        await pilot.press("O")
+        await wait_until(lambda: not room.host.session.is_lesson)
