@@ -99,7 +99,8 @@ class Race:
         self._holders = holders
         known = {key: course for run in reversed(runs) for key, course in run.payments.items()}
         own = {key: course for key, course in known.items() if not course.is_from_faucet}
-        self._payments = own or known
+        shared = {key: course for key, course in known.items() if all(key in run.payments for run in runs)}
+        self._payments = own or shared
         latest = sorted(self._payments, key=lambda key: self._payments[key].sent_us)[-MAX_PAYMENTS:]
         self.heats: list[list[PaymentKey]] = []
         while latest:
@@ -232,6 +233,8 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     is_canonical = course.state in ("confirmed", "final", "failed")
     if included is None and is_canonical:
         return f"puts {what} in a block, but not in your node's chain"
+    if course.lacks_coins:
+        return f"refuses {what} for lack of coins"
     if included is None and course.state == "replaced":
         return f"replaces {what} with another of the same nonce"
     if included is None and last.stage == "dropped":

@@ -62,6 +62,8 @@ class PaymentCourse(NamedTuple):
     """As its own node lives them."""
     is_one_sided: bool = False
     """Whether the network is still split in the end, and running nodes lack it."""
+    lacks_coins: bool = False
+    """Whether it was refused because of its sender's balance."""
 
     @property
     def sent_us(self) -> int:
@@ -196,6 +198,7 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
             state="pending" if is_accepted else "refused",
             reason=event.reason,
             turns=(Turn(event.time_us, "waiting" if is_accepted else "dropped"),),
+            lacks_coins=event.rule == "ledger/balance",
         )
         yield (*name, seen[name]), course
         seen[name] += 1

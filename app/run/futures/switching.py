@@ -5,6 +5,7 @@ replayed. Signed transactions stay valid, because the chain ID is the same. Thes
 
 - A payment whose fee cap is below the base fee here is signed again with a higher cap, if the user has its key.
 - A transaction that its node wouldn't accept yet, because the coins arrive later here, is sent as soon as it would.
+- Mined coins come from the faucet: all of them where nobody mines, and elsewhere those that were spent.
 - An account of the user that would be left without coins gets some from the faucet.
 
 No fault is ended, even if it halts the new protocol. Otherwise the two runs could not be compared.
@@ -12,14 +13,17 @@ No fault is ended, even if it halts the new protocol. Otherwise the two runs cou
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
 from app.base.formatting import format_coins, format_span, plural, to_sentence
 from app.run.blocks.index import get_index
+from app.run.blocks.known_chain import KnownChain
 from app.run.commands.command_words import name_command
 from app.run.new_run import describe_adaptation, set_protocol, warn_of_memory
+from app.run.payments.income import list_income
 from app.run.payments.transaction_view import TransactionViews
 from chain.errors import ChainroomError, CommandRefused
 from chain.ledger.transaction import SignedTransaction, decode_transaction, encode_transaction
@@ -91,6 +95,9 @@ class ProtocolSwitch:
         self._delays_us: list[int] = []
         self._left_out = Counter[str]()
         self._mining_refusal = ""
+        self._payees = set[Address]()
+        self._stand_in_units = 0
+        """What the faucet has sent in place of mined coins."""
 
     @property
     def percent(self) -> int:
@@ -131,6 +138,23 @@ class ProtocolSwitch:
                 self._held.append(_Held(command, self.simulation.now_us))
                 return
         self._submit(command)
+        if isinstance(command, c.SetPayee) and command.address and command.address not in self._payees:
+            self._replace_rewards(command.node, Address(command.address))
+
+    def _replace_rewards(self, node: int, address: Address) -> None:
+        """Send an account in advance what it mines in the original, so that its payments don't depend on luck."""
+        self._payees.add(address)
+        world = self.original.world
+        income = list_income(KnownChain(world, world.now_us, _find_online(world)), address)
+        amount = sum(row.amount for row in income if row.is_paid and row.source in ("block reward", "uncle reward"))
+        if not self._mining_refusal:
+            records = get_index(world).get_payments(address, world.now_us)
+            sent = (record.signed.transaction for record in records if record.signed.sender == address)
+            amount = min(amount, sum(transaction.compute_max_cost() for transaction in sent))
+        if amount := min(amount, FAUCET_LIMIT * world.setup.ledger.gwei):
+            with suppress(CommandRefused):  # then the comparison says that coins are lacking
+                self.simulation.submit(c.RequestCoins(node, address, amount))
+                self._stand_in_units += amount
 
     def _was_accepted(self, command: c.SubmitTransaction) -> bool:
         return self.original.world.transactions.get(decode_transaction(command.transaction).id) is not None
@@ -188,6 +212,9 @@ class ProtocolSwitch:
                 self._left_out[f"an event of the scenario ({reason})"] += 1
         if self._mining_refusal:
             self.notes.append(f"Mining into your wallet wasn't carried over. {to_sentence(self._mining_refusal)}")
+        if self._stand_in_units:
+            coins = format_coins(self._stand_in_units, self.original.world.setup.ledger, 4)
+            self.notes.append(f"The faucet sent you {coins} in place of coins that you had mined.")
         for text, count in self._left_out.items():
             times = f" {count} times" if count > 1 else ""
             self.notes.append(f"Left out{times}: {text}.")

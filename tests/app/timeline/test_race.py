@@ -177,9 +177,35 @@ def test_a_payment_that_was_sped_up_is_not_said_to_be_dropped():
     assert result.build_heat(0).conclusion.startswith("Proof of Work replaces your payment to Omar with another")
 
 
+def mine(seed):
+    """A run in which the user has only what she has mined."""
+    run = build(apply_settings(read_shipped_scenario("sandbox"), ["traffic.rate_per_s=0.05"]), seed)
+    run.submit(c.SetPayee(0, USER.address))
+    while run.world.view(0).get_account_state().get_account(USER.address).balance < 10 * COIN:
+        run.run_until(run.now_us + 30 * SECOND)
+    run.submit(c.SetPayee(0))
+    return run
+
+
+@pytest.mark.statistics
+@pytest.mark.parametrize(("seed", "protocol"), list(enumerate(name for name in NAMES if name != "proof-of-work")))
+def test_mined_coins_can_be_spent_under_the_other_protocol_even_in_a_split(seed, protocol):
+    run = mine(seed)
+    run.submit(c.Partition(where="n00", duration="3m"))
+    signed = sign_action(run.world, 0, Transfer(Holders(run.world).find("Omar"), 9 * COIN), USER.copy())
+    run.submit(c.SubmitTransaction(0, encode_transaction(signed)))
+    assert switch_to(run, protocol).world.transactions.get(signed.id).submitted_us == run.now_us
+
+
+def test_the_coins_that_stand_in_for_mined_ones_are_not_compared():
+    assert race(mine(1)).conclusion.startswith("There is no payment of yours")
+
+
 def test_a_refused_payment_has_its_reason():
     heat = race(play(coins=500))
-    assert heat.conclusion == "Proof of Work refuses your payment to Omar; Tendermint refuses it."
+    assert heat.conclusion == (
+        "Proof of Work refuses your payment to Omar for lack of coins; Tendermint refuses it for lack of coins."
+    )
     assert heat.lanes[0].payments[0][1].reason[:20] in draw(heat, 76, 15)
 
 
