@@ -130,14 +130,17 @@ class Narrator:
         if any(world.history.records[index].detail in MARKED for index in new):
             yield from ((at_us, text) for text in self._sum_up(at_us))
         views = TransactionViews(world, at_us)
+        events = [(world.history.records[index].time_us, index) for index in reversed(new)]
         for index, (submission, before) in self._followed.items():
-            news = _read_news(views.see_from(submission.origin).get(submission))
-            if news != before:
+            followed = views.see_from(submission.origin).get(submission)
+            if (news := _read_news(followed)) != before:
                 self._followed[index] = submission, news
-                yield at_us, describe_recorded(self.session, index, at_us)
+                moves_us = (move.time_us for move in followed.moves if move.time_us > at_us - SECOND)
+                events.append((max(moves_us, default=at_us), index))
         for index in reversed(new):
             if view := find_transaction(world, index, at_us):
                 self._followed[index] = view.submission, _read_news(view)
+        for _, index in sorted(events, key=lambda event: event[0]):
             yield at_us, describe_recorded(self.session, index, at_us)
 
     def _advance(self, until_us: TimeUs) -> Iterator[str]:

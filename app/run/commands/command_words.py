@@ -24,10 +24,11 @@ from app.run.payments.transaction_words import (
     name_own_node,
     number_block,
 )
+from app.run.reasons import Replaced
 from app.run.session import Session
 from chain.adversary.behaviours import BEHAVIOURS
 from chain.consensus.mining import HashingAgent
-from chain.ledger.transaction import decode_transaction
+from chain.ledger.transaction import decode_transaction, encode_transaction
 from chain.network.placement import BRIDGE, HALVES
 from chain.simulation import commands as c
 from chain.simulation.double_spend_attack import get_people
@@ -159,7 +160,24 @@ def _describe_transaction(session: Session, index: int, view: TransactionView) -
         sentences.append(describe_difference(view, is_yours=is_yours))
     elif not view.has_failed or view.side or left:
         sentences.append(f"It is in block {name_inclusion(view, is_yours=is_yours)}.")
-    return " ".join(filter(None, (*sentences, _describe_trouble(world, view))))
+    sentences.append(_describe_trouble(world, view))
+    if is_yours:
+        sentences.append(_name_other_sender(world, view))
+    return " ".join(filter(None, sentences))
+
+
+def _name_other_sender(world: World, view: TransactionView) -> str:
+    """Return who has replaced a payment, unless a command did. ``you`` is a person who goes on paying by themselves."""
+    if not isinstance(view.ending, Replaced) or view.ending.rival is None:
+        return ""
+    rival = world.transactions.get(view.ending.rival)
+    if rival is None or view.sender not in (person.address for person in get_people(world)):
+        return ""
+    if c.SubmitTransaction(rival.origin, encode_transaction(rival.signed)) in world.history.commands.values():
+        return ""
+    person = Holders(world).describe(view.sender)
+    node = name_nodes(world)(rival.origin)
+    return f"You share this account with {person}, a simulated person, who sent that one through {node}."
 
 
 def _describe_trouble(world: World, view: TransactionView) -> str:

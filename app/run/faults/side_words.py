@@ -23,7 +23,7 @@ class _Words(NamedTuple):
 
 
 _COURSES: Final[dict[Course, _Words]] = {
-    "finalising": _Words("finalises", "{who} finalise{s} blocks with {held}.", "Blocks become final."),
+    "finalising": _Words("finalises", "{who} can finalise blocks with {held}.", "Blocks become final."),
     "mining": _Words("mining", "{who} mine{s} with {held}{height}.", "Any of them may find the next block."),
     "manual": _Words("may mine", "{who} can mine with {held}{height}.", "Blocks are mined on request."),
     "unfinal": _Words(

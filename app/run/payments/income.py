@@ -58,9 +58,13 @@ class Income(NamedTuple):
         return self.state in ("final", "confirmed")
 
     @property
-    def is_one_sided(self) -> bool:
-        """Whether the observer counts a credit that the main chain doesn't have."""
-        return self.is_paid and not KnownChain(self.known.world, self.known.at_us).is_on_chain(self.block)
+    def one_sided_count(self) -> int:
+        """How many of the credits the observer counts, although the main chain doesn't have them."""
+        if not self.is_paid:
+            return 0
+        network = KnownChain(self.known.world, self.known.at_us)
+        shared = bisect_right(self.credits, False, key=lambda credit: not network.is_on_chain(credit.block))
+        return len(self.credits) - shared
 
     @property
     def confirmations(self) -> int:

@@ -67,7 +67,7 @@ def describe_outcome(income: Income) -> str:
     if income.is_paid:
         promise = get_promise(known.world)
         describe = promise.describe_final if income.state == "final" else promise.describe_progress
-        risk = " The main chain doesn't have it, so this reward may still be lost." if income.is_one_sided else ""
+        risk = " The main chain doesn't have it, so this reward may still be lost." if income.one_sided_count else ""
         return f"{name} is on {chain}: {describe(income.confirmations)}.{risk}"
     times = [format_clock(turn.time_us) for turn in known.list_turns(block)]
     stays = " and ".join(f"from {joined} to {left}" for joined, left in zip(times[::2], times[1::2], strict=True))

@@ -106,7 +106,7 @@ def draw(board: Board) -> None:
     _draw_votes(board, shown)
     _add_validators(board, at, accused)
     backers = shown.list_heard(PRECOMMIT, shown.proposals[shown.round]) if shown.round in shown.proposals else []
-    board.votes = Votes(f"Who has voted for block {shown.number}", [*map(board.get_node, backers)])
+    board.votes = Votes(f"Who has precommitted block {shown.number}", [*map(board.get_node, backers)])
 
 
 def _add_round(board: Board, at: _Height) -> None:

@@ -154,7 +154,10 @@ def build_income_entry(income: Income, ledger: LedgerParameters, *, is_narrow: b
     glyph, tone = INCOME_MARKS[income.state]
     change = format_signed(income.amount, ledger, 2 if is_narrow else 4)
     note = describe_income(income, 4)
-    if income.is_one_sided:
+    one_sided = income.one_sided_count
+    if one_sided > 1:
+        note = f"{one_sided} blocks are on your side only"
+    elif one_sided:
         note = f"block {name_block(income.known.world, income.block, income.known.at_us)[1:]} is on your side only"
     elif income.is_paid and not is_narrow:
         first = income.credits[0].block
@@ -197,7 +200,7 @@ def describe_payment(payment: Payment, holders: Holders) -> str:
 def compute_row_key(payment: Payment | Income) -> object:
     """Return all that can change in a row, so that an unchanged history need not be drawn again."""
     if isinstance(payment, Income):
-        return payment.source, payment.state, payment.credits, payment.known.head, payment.is_one_sided
+        return payment.source, payment.state, payment.credits, payment.known.head, payment.one_sided_count
     view = payment.view
     reached = view.nodes_reached if view.is_waiting else 0
     difference = name_difference(view)

@@ -48,6 +48,26 @@ def test_the_return_of_a_minority_does_not_suggest_that_the_others_are_missing(t
     assert "00:50 The nodes of the minority are running again." in narrate(tmp_path, "20s stop minority for 30s\n")
 
 
+def test_a_payment_that_the_accounts_simulated_owner_replaces_says_so(tmp_path: Path) -> None:
+    lines = narrate(tmp_path, "60s partition n00 n02 n05 for 3m\n80s pay 5 to Ana\n", "--seed", "2", "--until", "5m")
+    (replaced,) = (line for line in lines if "was replaced" in line)
+    assert replaced.endswith("You share this account with Tomas, a simulated person, who sent that one through n11.")
+
+
+def test_nobody_else_is_blamed_for_a_replacement_of_your_own(tmp_path: Path) -> None:
+    lines = narrate(tmp_path, "pay 5 to Ana nonce 0\npay 5 to Omar nonce 0 tip 9000 cap 90000\n")
+    assert any("was replaced" in line for line in lines)
+    assert "You share" not in "".join(lines)
+
+
+def test_a_healing_is_printed_before_the_payment_that_it_undoes(tmp_path: Path) -> None:
+    actions = "20s partition n00\n21s pay 5 to Ana\n22s mine-block node=0\n120100ms heal\n"
+    lines = narrate(tmp_path, actions, "--set", "traffic.rate_per_s=0")
+    healed, undone = (line for line in lines if "You healed" in line or "is undone, and waits" in line)
+    assert healed[:5] == undone[:5]
+    assert "You healed" in healed
+
+
 def test_nodes_are_connected_again_only_when_the_last_cut_ends(tmp_path: Path) -> None:
     lines = narrate(tmp_path, "20s partition half for 1m\n60s partition half for 1m\n")
     assert [line[:5] for line in lines if "another goes on" in line] == ["01:20"]

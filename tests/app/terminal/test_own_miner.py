@@ -87,7 +87,7 @@ async def test_the_menu_finds_it_but_makes_no_account_in_the_past(tmp_path: Path
 @pytest.mark.parametrize(
     ("command", "words"),
     [
-        (c.StopNode(1), "33 % of the hash rate: 40.0 s per block on average."),
+        (c.StopNode(1), "33 % of the running hash rate: 40.0 s per block on average."),
         (c.CutNode(0), "40.0 s per block"),
         (c.StopNode(0), "is switched off"),
         (c.SetHashRate(0, 0), "has no hash rate"),

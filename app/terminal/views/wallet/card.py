@@ -43,7 +43,7 @@ def build_card(
     if account.policy is not None:
         more.append([("keys      ", "muted"), (describe_keys(account), "text")])
     if app.wallets.throwaway is not None and is_own:
-        when = "you quit" if IS_POSSIBLE else "this tab closes"
+        when = "you quit" if IS_POSSIBLE else "you reload or quit"
         more.append([(f"This account is lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
     elif PERSISTENCE.problem:
         more.append([(NOT_SAVED, "bad")])

@@ -20,7 +20,12 @@ MENU: Final[tuple[Choice, ...]] = (
     Choice("", "History"),
     Choice("filter", "Search history", "by state, name, memo, amount …"),
     Choice("label", "Label", "a note that only you see"),
-    Choice("export_csv", "Export the payments", "as CSV, for a spreadsheet", more="bank statement accounting"),
+    Choice(
+        "export_csv",
+        "Export the payments",
+        "as CSV, for a spreadsheet",
+        more="export history, bank statement accounting",
+    ),
     Choice("", "Tokens"),
     Choice(
         "app.page('views.contracts.approvals:show_approvals')",

@@ -21,6 +21,15 @@ async def mine(player: Player, node: int, count: int) -> None:
         await player.advance(3)
 
 
+async def test_a_folded_row_counts_its_rewards_that_only_one_side_has(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path) as player:
+        player.app.wallets.add_watched("Miner", encode_address(player.app.world.setup.proposers[0]))
+        player.app.submit(c.Partition(groups=((0,), (1, 2, 3, 4, 5))))
+        await mine(player, 0, 2)
+        await mine(player, 3, 3)
+        await player.see("3 rewards", "2 blocks are on your side only")
+
+
 @pytest.mark.parametrize("size", [(80, 24), (120, 36)])
 async def test_a_miner_sees_its_rewards_and_why_one_is_gone(tmp_path: Path, size: tuple[int, int]) -> None:
     async with play_with_coins(tmp_path, size) as player:
