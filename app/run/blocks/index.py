@@ -104,7 +104,7 @@ class RunIndex:
         self._records = world.transactions.records
         self._blocks = world.tree.records
         counts = [len(world.tree), len(world.transactions), len(world.history.records), len(world.invalid_blocks)]
-        if counts == self._counts:  # a page asks dozens of times
+        if counts == self._counts and self._branch:  # a page asks dozens of times
             return
         blocks, transactions, records, invalid = self._counts
         for block in self._blocks[blocks:]:
