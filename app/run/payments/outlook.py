@@ -1,10 +1,11 @@
 """What a payment that is sent now can expect: how long blocks take, or why nobody can say.
 
-A time is promised only where it follows from the protocol's rules. tests/app/run/payments/test_outlook.py holds it
-against what then happens, under every protocol and every fault.
+A time is promised only where it follows from the protocol's rules and recent votes.
+tests/app/run/payments/test_outlook.py holds it against what then happens, under every protocol and every fault.
 """
 
 from fractions import Fraction
+from itertools import islice
 from typing import Final, NamedTuple
 
 from app.base.formatting import format_span
@@ -19,13 +20,15 @@ from chain.consensus.ghost import GhostState
 from chain.consensus.proof_of_work import WorkState
 from chain.simulation import commands as c
 from chain.simulation.fault_base import find_faults
+from chain.simulation.joining import is_voted
 from chain.simulation.world import World
-from chain.units import SECOND, NodeId, TimeUs
+from chain.units import NEVER, SECOND, NodeId, TimeUs
 
 _FORESEEABLE: Final = (c.Partition, c.Eclipse, c.Stop, c.Crash, c.Traffic)
 """Faults that only change who reaches whom, or what waits in the mempool. Under any other, no time is promised."""
 _STEADY_SHARE: Final = Fraction(9, 10)
 """With less of the validators present, the wait depends on whose turn it is."""
+_RECENT_BLOCKS: Final = 32
 
 
 class Outlook(NamedTuple):
@@ -37,6 +40,8 @@ class Outlook(NamedTuple):
     """Mean time between blocks; None if it can't be known."""
     is_manual: bool = False
     """Whether blocks are only mined on request."""
+    extra_us: int = 0
+    """What a slow vote on the payment's block adds to the wait."""
 
     def describe_wait(self, blocks: int, *, is_short: bool = False) -> str:
         """Describe the wait for a number of blocks: ``~10 s, next block``, or only ``~10 s``."""
@@ -47,7 +52,7 @@ class Outlook(NamedTuple):
             return "the next block made" if blocks == 1 else where
         if self.interval_us is None:
             return "no estimate" if is_short else "no estimate, as the network is disturbed"
-        wait_us = blocks * self.interval_us
+        wait_us = blocks * self.interval_us + self.extra_us
         span = f"~{round(wait_us / SECOND)} s" if SECOND <= wait_us < 100 * SECOND else f"~{format_span(wait_us)}"
         return span if is_short else f"{span}, {where}"
 
@@ -68,7 +73,19 @@ def compute_outlook(world: World, node: NodeId, at_us: TimeUs) -> Outlook:
     side = liveness.count_side(node)
     if work := _find_work(head):
         return Outlook(interval_us=work * SECOND // side.present)
-    return Outlook(interval_us=target_us if side.present >= _STEADY_SHARE * side.total else None)
+    if side.present < _STEADY_SHARE * side.total:
+        return Outlook()
+    spare_us = target_us // 2  # on average, the next proposal is only half an interval away
+    return Outlook(interval_us=target_us, extra_us=max(0, _measure_vote_us(world, node, head) - spare_us))
+
+
+def _measure_vote_us(world: World, node: NodeId, head: BlockRecord) -> int:
+    """Return how long a node takes to accept a proposal. The fastest recent one counts, as a halt delays others."""
+    if not is_voted(world):
+        return 0
+    recent = islice(world.tree.iter_branch(head), min(head.height, _RECENT_BLOCKS))
+    ends = ((block, int(block.final_us[node])) for block in recent if block.final_us is not None)
+    return min((end_us - block.get_known_us(node) for block, end_us in ends if end_us < NEVER), default=0)
 
 
 def _is_disturbed(world: World, at_us: TimeUs) -> bool:

@@ -17,7 +17,7 @@ from chain.errors import CommandRefused
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.simulation import commands as c
 from chain.simulation.facts import is_never_final
-from chain.units import SECOND
+from chain.units import COIN, SECOND
 from tests.helpers.payer import Payer
 
 pytestmark = pytest.mark.crossing
@@ -61,7 +61,7 @@ def get_outlook(payer):
 def measure_lateness(payer, outlook):
     """Pay the normal fee, and return the wait for a block as a multiple of the promised one, at most 12."""
     fee = compute_fees(payer.world, 0, payer.simulation.now_us, TRANSFER_GAS)[1]
-    promised_us = fee.blocks * outlook.interval_us
+    promised_us = fee.blocks * outlook.interval_us + outlook.extra_us
     sent_us = payer.simulation.now_us
     payment = payer.send(coins=1, tip=fee.tip_per_gas, fee_cap=fee.max_fee_per_gas)
     while payer.view(payment, 0).block is None and payer.simulation.now_us - sent_us < 12 * promised_us:
@@ -86,6 +86,8 @@ def test_a_promised_time_is_kept(protocol, fault):
     latenesses = []
     for number in range(PAYMENTS):
         payer.run(0.3 + number % 5 * 0.4)  # at different points between two blocks
+        if compute_fees(payer.world, 0, payer.simulation.now_us, TRANSFER_GAS)[1].fee > 5 * COIN:
+            break  # a flood has raised the base fee so far that the payer would soon run out of coins
         outlook = get_outlook(payer)
         assert ("~" in outlook.describe_wait(1)) == (outlook.interval_us is not None)
         assert fault or outlook.interval_us, "a healthy network has an estimate"
@@ -126,6 +128,11 @@ def test_promises_no_time_that_depends_on_delays_liars_or_turns(command):
     assert get_outlook(payer) == Outlook(interval_us=INTERVAL_S * SECOND)
     payer.simulation.submit(command)
     assert get_outlook(payer) == Outlook()
+
+
+def test_the_promised_time_includes_a_vote_that_outlasts_the_interval():
+    assert get_outlook(begin("tendermint")).describe_wait(1) == "~2 s, next block"
+    assert get_outlook(begin("snowman")).describe_wait(1) == "~4 s, next block"
 
 
 def test_miners_with_a_tenth_of_their_hash_rate_take_ten_times_as_long():
