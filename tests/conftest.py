@@ -15,6 +15,7 @@ import subprocess
 import sys
 import time
 import tomllib
+from collections import defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
@@ -129,6 +130,16 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
             test.add_marker(tiers[-1])
         file_order[path] = (min(map(TIERS.index, tiers)), draw())
     items.sort(key=lambda test: (*file_order[test.path], draw()))
+    if order and not IS_FULL:
+        items[:] = iter_sample(items)
+
+
+def iter_sample(shuffled: list[pytest.Function]) -> Iterator[pytest.Function]:
+    """Yield the tests, but only every third case of one that is marked ``sampled``."""
+    numbers = defaultdict(count)
+    for test in shuffled:
+        if not test.get_closest_marker("sampled") or next(numbers[test.function]) % 3 == 0:
+            yield test
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:

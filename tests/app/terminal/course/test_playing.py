@@ -31,6 +31,7 @@ async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_
 
 
 @pytest.mark.parametrize("lesson", sample_course(), ids=lambda lesson: lesson.name)
+@pytest.mark.sampled
 async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still_app) -> None:
     """On the way, no text is clipped or drawn over."""
     flaws = []

@@ -142,6 +142,7 @@ async def test_every_dialog_class_is_covered(story_app: Opened, wallets: Wallets
 
 
 @pytest.mark.parametrize("name", DIALOGS)
+@pytest.mark.sampled
 async def test_a_dialog_survives_tiny_windows(story_app: Opened, wallets: Wallets, name: str) -> None:
     async with story_app((1, 1)) as (program, pilot):
         dialog = DIALOGS[name](World(program, wallets))
