@@ -99,7 +99,7 @@ def list_holders(run, payment, *, is_final):
     """Return the running nodes whose own chain has a payment. Under Snowman, that chain is what they have accepted."""
     world = run.world
     record = world.transactions.get(payment)
-    if record is None:  # its node has refused it, because the faucet's coins were late
+    if record is None:  # its node has refused it, as when the base fee is above its cap in this lane
         return set()
     is_accepted = is_final or world.consensus.name == "snowman"
     views = {node: world.view(node) for node in range(world.node_count) if world.network.links.is_online_now(node)}
