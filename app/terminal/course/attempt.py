@@ -144,10 +144,18 @@ def get_attempt(session: Session) -> Attempt | None:
     attempt = next((guide for guide in session.guides if isinstance(guide, Attempt)), None)
     lesson = _find_lesson(session) if attempt is None else attempt.written
     if lesson is not None and not _is_left_to_class(lesson, session):
-        return attempt or Attempt(lesson, session)
+        return attempt or _begin_attempt(lesson, session)
     if attempt is not None:  # the first student has joined
         session.guides.remove(attempt)
     return None
+
+
+def _begin_attempt(lesson: Lesson, session: Session) -> Attempt | None:
+    try:
+        return Attempt(lesson, session)
+    except ChainroomError:  # its dice may not fit its texts with this run's seed
+        _get_lessons(session.simulation.world)[get_lesson_name(session.simulation)] = None
+        return None
 
 
 def find_class_lesson(session: Session) -> Lesson | None:
