@@ -1,6 +1,5 @@
 """What the page stores in a browser: with several tabs, after an import, and when the browser refuses."""
 
-import re
 import zipfile
 from collections.abc import Callable
 from pathlib import Path
@@ -13,7 +12,17 @@ from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from chain.wallet.secret import Secret
 from tests.browser.waiting import poll
-from tests.browser.xterm import OTHER, PASSWORD, PHRASE, load_wallet, press, run_python, see, wait_until_kept
+from tests.browser.xterm import (
+    OTHER,
+    PASSWORD,
+    PHRASE,
+    load_wallet,
+    press,
+    read_matches,
+    run_python,
+    see,
+    wait_until_kept,
+)
 
 pytestmark = pytest.mark.usefixtures("site")
 
@@ -58,12 +67,10 @@ async def make_wallet(page: Page) -> None:
     await press(page, "1")
     await see(page, "step 2/4")
     await press(page, "r")
-    rows = page.locator(".xterm-rows")
-    await expect(rows).to_contain_text(re.compile(r"12\s[a-z]{3}"))
-    words = dict(re.findall(r"(\d+)\s([a-z]{3,})", await rows.inner_text()))
+    words = dict(await read_matches(page, r"(\d+)\s([a-z]{3,})\s", count=12))
     await press(page, "Enter")
     await see(page, "step 3/4")
-    for number in re.findall(r"word\s(\d+)", await rows.inner_text()):
+    for number in await read_matches(page, r"word\s(\d+)\s", count=3):
         await press(page, *words[number], "Enter")
     await see(page, "step 4/4")
     await press(page, *PASSWORD, "Enter", *PASSWORD, "Enter")

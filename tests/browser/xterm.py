@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import re
 import zipfile
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -62,6 +63,12 @@ async def see(page: Page, *texts: str) -> None:
             await expect(page.locator(".xterm-rows")).to_contain_text(text)
         except AssertionError as error:  # its log has every frame, which would bury what was expected
             raise AssertionError(str(error).partition("Call log:")[0]) from None
+
+
+async def read_matches(page: Page, pattern: str, count: int) -> list[Any]:
+    """Return a pattern's matches once all are shown. Until then, parts of the previous screen may match too."""
+    shown = await poll(page.locator(".xterm-rows").inner_text, lambda text: len(re.findall(pattern, text)) == count)
+    return re.findall(pattern, shown)
 
 
 async def run_python(page: Page, code: str) -> Any:
