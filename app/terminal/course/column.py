@@ -81,14 +81,17 @@ def build_column(app: Program) -> Content | None:
 
 
 def _build_class_note(app: Program) -> Content | None:
-    """Tell the teacher where to lead a lesson in which each student acts."""
+    """Name a lesson in which each student acts, and tell its teacher where to lead it."""
     session = app.run_shown
     lesson = find_class_lesson(session)
-    if lesson is None or session.replay is not None or session.is_copy:
+    if lesson is None:
         return None
+    title = (lesson.title, "bold $primary")
+    if session.replay is not None or session.is_copy:
+        return _join([title, ("This is a class's run of the lesson, in which each student does the steps.", PROSE)])
     return _join(
         [
-            (lesson.title, "bold $primary"),
+            title,
             ("A class takes this lesson, and each student does its steps. You lead it from your page.", PROSE),
             (f"For its link, press {describe_way(app, 'run.serve')}.", "bold"),
             (f"{OWN}  leave the lesson", OFFER),

@@ -8,6 +8,7 @@ import pytest
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
+from app.run.saves.saving import save_session
 from app.run.saves.starting import Source
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
@@ -158,5 +159,11 @@ async def test_the_serving_terminal_takes_no_students_step_for_its_own(tmp_path,
         assert session.is_playing, "the students wait for their coins"
         await wait_until(lambda: "A class takes this" in get_text(program))
         assert not program.saves.is_own("your-first-payment")
+        save_session(program.saves, session, "period-one")
         await pilot.press("O")
         await wait_until(lambda: not room.host.session.is_lesson)
+
+    replaying = ChainroomApp(document=program.saves.read("period-one"))
+    async with replaying.run_test(size=(80, 24)):
+        await wait_until(lambda: "This is a class's" in get_text(replaying), lambda: get_text(replaying))
+        assert "You lead" not in get_text(replaying)
