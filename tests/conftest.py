@@ -15,7 +15,6 @@ import subprocess
 import sys
 import time
 import tomllib
-from collections import defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
@@ -39,6 +38,7 @@ from chain.consensus import mining
 from chain.consensus.registry import PROTOCOLS
 from chain.crypto import signatures
 from tests.helpers import watchdog
+from tests.helpers.sampling import iter_sample
 
 if TYPE_CHECKING:
     from playwright.async_api import Page
@@ -120,6 +120,8 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
     With a number in ``CHAINROOM_ORDER``, files and their tests are shuffled; the same number repeats their order.
     """
     order = os.environ.get("CHAINROOM_ORDER")
+    if order and not IS_FULL:
+        items[:] = iter_sample(items, int(order))
     draw = Random(order).random if order else lambda: 0.0
     items.sort(key=lambda test: test.path)
     file_order = {}
@@ -130,16 +132,6 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
             test.add_marker(tiers[-1])
         file_order[path] = (min(map(TIERS.index, tiers)), draw())
     items.sort(key=lambda test: (*file_order[test.path], draw()))
-    if order and not IS_FULL:
-        items[:] = iter_sample(items)
-
-
-def iter_sample(shuffled: list[pytest.Function]) -> Iterator[pytest.Function]:
-    """Yield the tests, but only every third case of one that is marked ``sampled``."""
-    numbers = defaultdict(count)
-    for test in shuffled:
-        if not test.get_closest_marker("sampled") or next(numbers[test.function]) % 3 == 0:
-            yield test
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:

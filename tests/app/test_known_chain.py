@@ -107,6 +107,7 @@ def check_moment(world, shown, answers):
 
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("protocol", [*PROTOCOLS, *FILES])
+@pytest.mark.sampled
 def test_screens_agree_with_the_nodes_live_rewound_and_from_the_save(protocol, seed):
     luck = Random(f"{protocol} {seed}")
     faults = draw_faults(luck, protocol)

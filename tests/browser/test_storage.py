@@ -151,6 +151,7 @@ async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any
 
 
 @pytest.mark.parametrize("is_during_transaction", [False, True])
+@pytest.mark.sampled
 async def test_an_open_tab_stores_its_files_again_after_the_browser_has_cleared_them(
     serve, desktop, is_during_transaction
 ):

@@ -41,6 +41,7 @@ def check_gifts(world: World, *extra: tuple[Address, int]) -> None:
 
 
 @pytest.mark.parametrize("seed", range(8))
+@pytest.mark.sampled
 async def test_everyone_who_joins_in_a_split_gets_the_coins_once(
     seed: int, saves: Saves, access: Authenticator
 ) -> None:

@@ -212,6 +212,7 @@ def list_cases() -> list[tuple[type[Newcomer], str]]:
 
 
 @pytest.mark.parametrize(("kind", "protocol"), list_cases())
+@pytest.mark.sampled
 def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp_path: Path) -> None:
     other = NAMES[NAMES.index(protocol) - 1]
     with closing(Terminal(tmp_path, columns=80, rows=24)) as terminal:

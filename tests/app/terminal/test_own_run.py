@@ -338,6 +338,7 @@ class User:
 
 
 @pytest.mark.parametrize("seed", range(SEEDS))
+@pytest.mark.sampled
 async def test_nothing_is_lost_and_the_way_back_leads_to_her_own_run(tmp_path, monkeypatch, seed):
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     monkeypatch.setattr("app.terminal.serve.find_addresses", tuple)

@@ -16,6 +16,7 @@ LESSONS = choose_sample(list_second_edition())
 
 
 @pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)
+@pytest.mark.sampled
 async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_app) -> None:
     async with begin_lesson(still_app, lesson) as learner:
         for _ in lesson.step:
@@ -80,6 +81,7 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
 
 
 @pytest.mark.parametrize("name", [task.name for task in sample_tasks()])
+@pytest.mark.sampled
 async def test_arrows_and_enter_solve_a_task_of_an_exam(name: str, still_app) -> None:
     task = find_lesson(name)
     async with begin_lesson(still_app, task, task.seed) as learner:

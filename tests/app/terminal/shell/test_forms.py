@@ -156,6 +156,7 @@ async def test_a_dialog_survives_tiny_windows(story_app: Opened, wallets: Wallet
 
 @pytest.mark.parametrize("name", DIALOGS)
 @pytest.mark.parametrize("size", SIZES)
+@pytest.mark.sampled
 async def test_a_dialog_receives_typed_and_pasted_text(
     story_app: Opened, wallets: Wallets, name: str, size: tuple[int, int]
 ) -> None:
@@ -223,6 +224,7 @@ def is_distinct(one: Style, other: Style) -> bool:
 
 
 @pytest.mark.parametrize("theme", ["chainroom-dark", "chainroom-light"])
+@pytest.mark.sampled
 async def test_every_control_shows_the_focus(story_app: Opened, wallets: Wallets, theme: str) -> None:
     faint = []
     async with story_app((80, 24)) as (program, pilot):

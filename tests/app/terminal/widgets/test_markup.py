@@ -204,7 +204,10 @@ def is_page(spec: CommandSpec) -> bool:
     return spec.id.startswith("go.") or spec.id in ("do.fault", "run.moments") or spec.scope == "consensus"
 
 
-@pytest.mark.parametrize("protocol", PROTOCOLS)
+OTHER_PROTOCOLS = [pytest.param(name, marks=pytest.mark.sampled) for name in PROTOCOLS if name != "proof-of-work"]
+
+
+@pytest.mark.parametrize("protocol", ["proof-of-work", *OTHER_PROTOCOLS])
 async def test_brackets_stay_text_on_every_page(
     protocol: str, parsed: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
