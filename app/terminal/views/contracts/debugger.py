@@ -115,7 +115,8 @@ class DebuggerScreen(Panels, RunScreen):
         self._debugger = debugger
         self._if_unmoved = NO_MORE_STEPS
         """What to say if the current move leads nowhere."""
-        self._shown: object = None
+        self._has_undrawn_step = False
+        """Whether a step was reached before the screen was ready for it."""
         self._job: Job[Debugger] | None = None
         """Background work that shares the event loop with the interface."""
 
@@ -202,6 +203,7 @@ class DebuggerScreen(Panels, RunScreen):
     def _arrive(self, there: Debugger) -> None:
         before = self._debugger
         self._debugger = there
+        self._has_undrawn_step = True
         if before is None and self._wanted_step is not None:
             there.go(self._wanted_step)
         if before is not None and before is not there and before.index == there.index:
@@ -224,7 +226,7 @@ class DebuggerScreen(Panels, RunScreen):
         """Draw the first step. After that, only moves change the screen, not the clock."""
         if self._is_orphaned:
             self.action_back()
-        elif self._shown is None and self._debugger is not None and self._job is None:
+        elif self._has_undrawn_step and self._job is None:
             self._show_step()
 
     def _show_step(self) -> None:
@@ -233,7 +235,7 @@ class DebuggerScreen(Panels, RunScreen):
             if debugger is not None and not len(debugger.trace):
                 self.query_one("#debugger-title", Static).update(" No code ran, so there are no steps.")
             return
-        self._shown = debugger.index
+        self._has_undrawn_step = False
         running, called = map(debugger.get_artifact, (debugger.call, debugger.trace.calls[0]))
         holders = adapt_holders(get_holders(self.app, self.app.world), running, called)
         self._show_source(debugger)

@@ -5,6 +5,7 @@ import threading
 import pytest
 
 from app.run.contracts.contracts import get_library
+from app.run.contracts.debugger import find_debugged, open_debugger
 from app.run.session import Session
 from app.terminal.views.contracts import debugger as screens
 from app.terminal.views.contracts.debugger import DebuggerScreen
@@ -122,3 +123,22 @@ async def test_clicking_the_border_hints_steps_the_debugger(still_app, hostile):
         await app.wait_until(lambda: screen._debugger.index == 0)
         await pilot.click(offset=(rows[row].index("esc"), row))
         await app.wait_until(lambda: app.screen is app.home)
+
+
+async def test_a_dry_run_shows_no_step_before_its_first_line(start_still, monkeypatch):
+    drawn = []
+    describe_position = screens.present.describe_position
+
+    def note_position(debugger):
+        drawn.append(debugger.index)
+        return describe_position(debugger)
+
+    monkeypatch.setattr(screens.present, "describe_position", note_position)
+    async with start_still(scenario="token-launch", views=("network",)) as (app, _):
+        calls = (find_debugged(app.world, record.id, app.world.now_us) for record in app.world.transactions.records)
+        *_, (block, position) = filter(None, calls)
+        debugger = open_debugger(app.world, block.hash, position, get_library())
+        await app.push_screen(DebuggerScreen(None, 0, get_library(), debugger))
+        app.show()  # as the clock does, perhaps before the first paint
+        await app.wait_until(lambda: any(drawn))
+    assert set(drawn) == {debugger.index}
