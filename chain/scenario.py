@@ -97,6 +97,9 @@ class ViewParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True, re
     """How the Network page arranges the nodes."""
 
 
+Kind = Literal["lesson", "attack", ""]
+
+
 class Scenario(msgspec.Struct, frozen=True, forbid_unknown_fields=True, repr_omit_defaults=True):
     """A complete run except for its seed and the user's commands."""
 
@@ -131,6 +134,21 @@ class Scenario(msgspec.Struct, frozen=True, forbid_unknown_fields=True, repr_omi
     """The revision of the course that has the run's lesson. Lessons set it, and it has no effect on the run."""
     seats: Annotated[int, Meta(ge=0, le=MAX_NODES)] = 0
     """How many participants can join, if more than there are nodes, which they then share. A class's lesson sets it."""
+    is_own: bool = False
+    """Whether it is neither a lesson nor an attack, although its name begins like theirs. Reading a file sets it."""
+
+    @property
+    def kind(self) -> Kind:
+        """``lesson`` or ``attack`` for the runs of chainroom's lessons and attacks; otherwise empty."""
+        return find_kind({"name": self.name, "is_own": self.is_own})
+
+
+def find_kind(table: Mapping[str, Any]) -> Kind:
+    """Return ``Scenario.kind`` for a plain table."""
+    name = "" if table.get("is_own") else str(table.get("name"))
+    if name.startswith("lesson-"):
+        return "lesson"
+    return "attack" if name.startswith("attack-") else ""
 
 
 # Reading ---------------------------------------------------------------------------------------------------------
@@ -173,6 +191,8 @@ def to_table(scenario: Scenario) -> dict[str, Any]:
         del table["course_revision"]
     if not scenario.seats:
         del table["seats"]
+    if not scenario.is_own:
+        del table["is_own"]
     return table
 
 
@@ -430,7 +450,7 @@ def build(
         # the caller may have read the scenario with the current defaults
         ledger=_get_ledger(scenario, rules_version),
         allocations=allocations,
-        scenario_name=scenario.name,
+        is_lesson=scenario.kind == "lesson",
         seats=scenario.seats,
         proposers=accounts,
         build_consensus=partial(protocol.build, parameters, context),

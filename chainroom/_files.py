@@ -3,9 +3,9 @@
 from os import PathLike, fspath
 from pathlib import Path
 
-from app.base.storage.atomic import SHARED_MODE, write_whole
 from app.base.storage.errors import DamagedFile, ExistingFile
 from app.base.storage.saves import encode_save, read_save_file
+from app.run.destroying import Request, write_file
 from chain.replay import Replay, record
 from chain.scenario import Scenario
 from chain.simulation.simulation import Simulation
@@ -29,7 +29,7 @@ def save_run(run: Simulation, path: str | PathLike[str]) -> Path:
             read_save_file(target)
         except DamagedFile:
             raise ExistingFile("exists and is not a save; it was not overwritten", target) from None
-    write_whole(target, encode_save(record(run)), mode=SHARED_MODE)
+    write_file(target, encode_save(record(run)), Request.SAVE)
     return target
 
 

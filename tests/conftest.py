@@ -38,7 +38,6 @@ from chain.consensus import mining
 from chain.consensus.registry import PROTOCOLS
 from chain.crypto import signatures
 from tests.helpers import watchdog
-from tests.helpers.sampling import iter_sample
 
 if TYPE_CHECKING:
     from playwright.async_api import Page
@@ -120,8 +119,6 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
     With a number in ``CHAINROOM_ORDER``, files and their tests are shuffled; the same number repeats their order.
     """
     order = os.environ.get("CHAINROOM_ORDER")
-    if order and not IS_FULL:
-        items[:] = iter_sample(items, int(order))
     draw = Random(order).random if order else lambda: 0.0
     items.sort(key=lambda test: test.path)
     file_order = {}

@@ -99,7 +99,6 @@ def find_install_command(location: str) -> str:
 @pytest.mark.parametrize(
     ("program", "is_working"), [("#!/bin/sh", True), ("#!/removed/python", False), ("#!/bin/sh\nexit 1", False)]
 )
-@pytest.mark.sampled
 def test_a_failed_install_command_keeps_an_installation_that_works_and_replaces_any_other(
     location: str, program: str, is_working: bool, tmp_path: Path
 ) -> None:

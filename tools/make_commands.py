@@ -1,5 +1,6 @@
 """Generate docs/commands.md from the help of the command line: ``python tools/make_commands.py``."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Final
@@ -13,7 +14,8 @@ WIDTH: Final = 100
 INTRODUCTION: Final = """# Commands
 
 To look up a command and its options, type `help` before it, as in `chainroom help lab sweep`, or add `--help`. This
-page has those texts for all commands. The [keys](keys.md) of the interface have their own page.
+page has those texts. Every command takes `--help` and `--debug`, so only the first lists them.
+The [keys](keys.md) of the interface have their own page.
 """
 
 
@@ -29,6 +31,12 @@ def iter_contexts(context: click.Context) -> Iterator[click.Context]:
             yield from iter_contexts(click.Context(command, parent=context, info_name=name))
 
 
+def omit_common_options(text: str) -> str:
+    """Return a command's help without the options that all have, and without a heading that is then empty."""
+    text = re.sub(r"\n  (--debug|-h, --help) .*", "", text)
+    return re.sub(r"\n\nOptions:(?=\n\n|$)", "", text)
+
+
 def build_page() -> str:
     """Return the page, with a section for each command."""
     root = click.Context(cli, info_name="chainroom", terminal_width=WIDTH, **cli.context_settings)
@@ -36,7 +44,8 @@ def build_page() -> str:
     for context in iter_contexts(root):
         is_nested = context.parent not in (None, root)
         heading = "###" if is_nested else "##"
-        sections.append(f"{heading} {context.command_path}\n\n```text\n{context.get_help()}\n```\n")
+        text = context.get_help() if context is root else omit_common_options(context.get_help())
+        sections.append(f"{heading} {context.command_path}\n\n```text\n{text}\n```\n")
     return "\n".join(sections)
 
 

@@ -73,6 +73,11 @@ SUBJECTS = {
             for name in ("*limits", "networks_and_rules", "ethereum", "forms")
         ),
     ),
+    "destroying": Subject(
+        ("app/run/destroying.py", "app/run/work.py"),
+        ("tests/app/run/test_destroying.py", "tests/app/run/test_work.py", "tests/app/run/saves"),
+    ),
+    "classes": Subject(("app/run/classes/*.py",), ("tests/app/run/classes",)),
     "locks": Subject(
         ("app/views/explorer/inspector/script_paths.py",), ("tests/app/views/explorer/inspector/test_script_paths.py",)
     ),
@@ -98,6 +103,9 @@ class Mutant(NamedTuple):
 
     def build_source(self) -> str:
         return mutate_code(self.path.read_text(), get_operator(self.operator)(), self.occurrence)
+
+    def describe(self) -> str:
+        return f"{self.path}:{self.line}: {self.build_source().splitlines()[self.line - 1].strip()}"
 
     def compiles(self) -> bool:
         try:
@@ -179,10 +187,9 @@ class Trial:
         if not self.survives_import(self.paths[0], self.paths[0].read_text(), tests):
             pytest.exit("the tests fail in another order, or within the limits of time and memory", 1)
         for mutant in self.mutants:
-            source = mutant.build_source()
-            if self.survives(mutant, source, tests):
+            if self.survives(mutant, mutant.build_source(), tests):
                 self.survivors += 1
-                print(f"{mutant.path}:{mutant.line}: {source.splitlines()[mutant.line - 1].strip()}")
+                print(mutant.describe())
         return True
 
     def record_coverage(self, tests: list[pytest.Item]) -> bool:
@@ -256,13 +263,21 @@ def expand(patterns: tuple[str, ...]) -> list[Path]:
     return sorted(path for pattern in patterns for path in Path().glob(pattern))
 
 
+def list_survivors(mutants: list[Mutant], output: str) -> list[Mutant]:
+    """Return the mutants that an earlier trial has printed, unless their lines have changed or moved since."""
+    near = (mutant for mutant in mutants if f"{mutant.path}:{mutant.line}: " in output)  # describing all is slow
+    return [mutant for mutant in near if mutant.describe() in output.splitlines()]
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description="Print the random mutants of a subject that pass its tests.")
     parser.add_argument("subject", choices=SUBJECTS)
     parser.add_argument("--sample", type=int, default=50, help="number of mutants")
     parser.add_argument("--seed", type=int, default=1, help="shuffles the mutants")
     parser.add_argument("--skip", type=int, default=0, help="leave out the first ones, for a sample you haven't seen")
+    parser.add_argument("--again", type=Path, metavar="FILE", help="try only the survivors in this earlier output")
     options = parser.parse_args()
+    earlier = options.again.read_text() if options.again else None
     subject = SUBJECTS[options.subject]
     root = Path(__file__).resolve().parents[1]
     os.environ.setdefault("CHAINROOM_VECTORS", str(root.parent / "shared" / "vectors"))  # they aren't beside the copy
@@ -274,11 +289,11 @@ def main() -> int:
         paths = expand(subject.modules)
         mutants = [mutant for path in paths for mutant in iter_mutants(path)]
         Random(options.seed).shuffle(mutants)
-        drawn = mutants[options.skip :][: options.sample]
+        drawn = mutants[options.skip :][: options.sample] if earlier is None else list_survivors(mutants, earlier)
         sample = sorted(filter(Mutant.compiles, drawn), key=lambda mutant: (mutant.path, mutant.line))
         trial = Trial(paths, sample)
         tests = map(str, expand(subject.tests))
-        status = pytest.main([*tests, *PYTEST_OPTIONS, "-qs", f"--basetemp={folder}/tests"], [trial])
+        status = pytest.main([*tests, *PYTEST_OPTIONS, "-q", "--capture=sys", f"--basetemp={folder}/tests"], [trial])
     if status == 0:
         print(f"Caught {len(sample) - trial.survivors} of {len(sample)}, drawn from {len(mutants)} mutants.")
     return status

@@ -56,11 +56,11 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.bookmark", "", "Bookmark", "Mark this moment, and write or edit its caption and your note.", "app.page('timeline.caption_dialog:ask_caption')", scope=RUN),
     CommandSpec("run.share", "", "Copy this moment", "Copy this moment as a line that others can open.", "app.page('timeline.bookmarks:share')", scope=RUN),
     CommandSpec("run.branch", "B", "Branch here", "Start another future from this moment; this one is kept.", "branch", scope=RUN),
-    CommandSpec("run.futures", "", "Futures", "Switch between branches, or between the runs under two protocols, and compare them.", "app.page('timeline.saved_runs:ask_future')", scope=RUN),
+    CommandSpec("run.futures", "", "Futures", "Show how this run has branched; switch to another future, or compare the two.", "app.page('timeline.run_list:ask_future')", scope=RUN),
     CommandSpec("run.ahead", "H", "A hundred futures", "See how the run may continue, such as how often a payment is reversed.", "app.page('timeline.futures:sample_futures')", scope=RUN),
     CommandSpec("run.switch", "", "Try another consensus", "Replay this run, with your payments and faults, under another protocol, and compare.", "app.page('timeline.switching:ask_protocol')", scope=RUN),
     CommandSpec("run.save", "ctrl+s", "Save the run", "Keep this run under a name, to watch it again later.", "app.page('timeline.saved_runs:ask_save')", scope=RUN),
-    CommandSpec("run.open", "o", "Replay or open a run", "Replay a saved run, or start a network; rename or delete your saves.", "app.page('timeline.saved_runs:ask_open')", scope=RUN),
+    CommandSpec("run.open", "o", "Replay or open a run", "Replay a saved run, or start a network; rename or delete your saves.", "app.page('timeline.run_list:ask_open')", scope=RUN),
     CommandSpec("run.own", "O", "Back to my network", "Leave a lesson, an attack or a recording, and return to your own run.", "app.page('shell.own_run:open_own')", scope=RUN),
     CommandSpec("run.adopt", "", "Make this my network", "Go on with this run as your own; a replay goes on from its end.", "app.page('shell.own_run:adopt')", scope=RUN),
     CommandSpec("run.serve", "", "Let others join", "Let a class join this run, on phones and in terminals; or stop that.", "app.page('serve:ask_serve')", scope=RUN),
@@ -100,6 +100,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("thing.why", "question_mark", "Why?", "Explain the selected item.", "why", scope=RUN),
     CommandSpec("thing.copy", "y", "Copy", "Copy the name or hash of the selected item.", "copy", scope=RUN),
     CommandSpec("thing.follow", "", "Follow the payment", "Watch the selected transaction, or your latest, from its signature to a final block.", "app.page('timeline.follow:follow_selected')", scope=RUN),
+    CommandSpec("thing.undo", "", "Undo this payment", "Go on in a new future in which the selected payment, or your latest, was never signed.", "app.page('timeline.undo:undo_selected')", scope=RUN),
     # The program
     CommandSpec("app.menu", "M,m,f10", "Menu", "List what can be done now. A right click does the same.", "menu"),
     CommandSpec("app.palette", "ctrl+p", "Commands", "List and search all commands.", "command_palette"),
@@ -226,6 +227,7 @@ FORMER_IDS: Final = {
 
 KINDS: Final = {
     "thing.follow": ("transaction",),
+    "thing.undo": ("transaction",),
     "page.next": ("block", "event"),
     "page.next-back": ("block", "event"),
     "page.proof": ("transaction", "address", "real"),
@@ -238,7 +240,9 @@ KINDS: Final = {
 MENU_MINING: Final = ("mining.start", "mining.stop")
 """They are listed with the wallet's entries, and first where mining is watched."""
 
-MENU_URGENT: Final = ("go.answer", *MENU_MINING, "wallet.speed-up", "wallet.cancel", "thing.follow", "thing.open")
+MENU_URGENT: Final = (
+    "go.answer", *MENU_MINING, "wallet.speed-up", "wallet.cancel", "thing.follow", "thing.undo", "thing.open",
+)  # fmt: skip
 """What the menu begins with, as far as it applies to the selected item. The page's own commands follow."""
 
 MENU_MAIN: Final = (
@@ -261,7 +265,7 @@ MENU_GROUPS: Final = {
         "run.pause", "run.step", "run.slower", "run.faster", "run.live", "run.start", "run.moments",
         "run.next-mark", "run.next-caption", "run.bookmark",
     ),
-    "Runs and futures": ("run.",),
+    "Runs and futures": ("run.", "thing.undo"),
     "Faults and attacks": ("do.", "go.attack"),
     "Help and settings": ("", "go.jump", "go.answer", "go.notes"),
 }  # fmt: skip

@@ -6,6 +6,7 @@ import json
 import os
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextvars import ContextVar
 from itertools import dropwhile, takewhile
 from pathlib import Path
 from shutil import get_terminal_size
@@ -27,6 +28,8 @@ PROTOCOL_KEY = "consensus.protocol"
 SEED_LIMIT = 2**63 - 1
 LEAST_ROOM = 20
 """Narrower columns are not wrapped."""
+_ERASE_LINE = "\r\x1b[K"
+_has_bar = ContextVar("has_bar", default=False)
 _SPACES = "\u00a0\u2009\u202f"
 
 
@@ -111,8 +114,9 @@ def print_text(text: str, target: Path | None = None) -> None:
 
 
 def note(text: str) -> None:
-    """Print a notice on standard error."""
-    click.echo(f"note: {clean_text(text)}", err=True)
+    """Print a notice on standard error. A progress bar makes way for it, and goes on below."""
+    erasure = _ERASE_LINE if _has_bar.get() else ""
+    click.echo(f"{erasure}note: {clean_text(text)}", err=True)
 
 
 def print_json(value: object) -> None:
@@ -148,7 +152,11 @@ def show_progress(label: str, length: int) -> Iterator[Callable[[int], None]]:
         yield lambda _: None
         return
     with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
-        yield lambda done: bar.update(max(0, min(done, length) - bar.pos))
+        before = _has_bar.set(True)
+        try:
+            yield lambda done: bar.update(max(0, min(done, length) - bar.pos))
+        finally:
+            _has_bar.reset(before)
 
 
 def work_through(label: str, items: Sequence[T], work: Callable[[T], R]) -> list[R]:

@@ -27,7 +27,7 @@ def _list_folders(ctx: click.Context, kind: str) -> list[Path]:
 def list_files(ctx: click.Context, kind: str) -> list[Path]:
     """Return the files of each ``scenario``, ``save`` or ``lesson``."""
     files = (path for folder in _list_folders(ctx, kind) for path in sorted(folder.glob("*.*")))
-    return [path for path in files if path.suffix in (".toml", ".json")]
+    return [path for path in files if path.suffix in (".toml", ".json") and ".class" not in path.suffixes]
 
 
 def _read_title(path: Path) -> str:

@@ -264,11 +264,11 @@ def write_scorm(
 
 
 def _write_list(target: Path, content: bytes, force: bool) -> None:
-    from app.base.storage.atomic import SHARED_MODE, STANDARD_STREAM, write_new, write_whole
+    from app.base.storage.atomic import STANDARD_STREAM
+    from app.run.destroying import Request, write_file
 
-    is_stream = str(target) == STANDARD_STREAM
-    (write_whole if force and not is_stream else write_new)(target, content, mode=SHARED_MODE)
-    if not is_stream:
+    write_file(target, content, Request.FORCE if force else None)
+    if str(target) != STANDARD_STREAM:
         note(f"Written to {target}.")
 
 

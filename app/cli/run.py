@@ -29,6 +29,7 @@ from app.cli.root import cli
 from app.cli.scenario_options import protocol_file_option, scenario_options
 from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to, sets_chain_id
 from app.cli.traces import print_trace, printing_trace, read_request, trace_options
+from app.run.destroying import Request, write_save
 from app.run.faults.syntax import add_faults, write_fault
 from app.run.saves.starting import name_chain
 from app.run.sharing import is_line
@@ -90,7 +91,7 @@ def run(
     elif not is_traced:
         print_report(report, simulation.world.setup.ledger)
     if save is not None:  # last, since a failure must not cost the results
-        open_saves().write(save, record(simulation), overwrite=force, identity=make_identity())
+        write_save(open_saves(), save, record(simulation), Request.FORCE if force else None, identity=make_identity())
         cache_run(simulation, checkpoints)
         if not as_json:
             print_text(f"saved as {save}")

@@ -140,16 +140,16 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
     elif (suffix := target.suffix.lower()) in FORMATS:
         from pkgutil import resolve_name
 
-        from app.base.storage.atomic import SHARED_MODE, write_new, write_whole
         from app.base.storage.saves import LAST
         from app.cli.sources import read_save
         from app.run.csv_export import write_csv
+        from app.run.destroying import Request, write_file
         from app.run.sharing import is_line
-        from app.run.tag import LESSON
+        from app.run.tag import is_lesson
         from app.terminal.widgets.screenshot import build_png
 
         document = read_save(name)
-        if not (name == LAST or is_line(name) or document["scenario"]["name"].startswith(LESSON)):
+        if not (name == LAST or is_line(name) or is_lesson(document)):
             title = Path(name).stem.replace("-", " ")  # several recordings share a scenario
             document["scenario"]["title"] = title[:1].upper() + title[1:]
         text = resolve_name(FORMATS[suffix])(document)
@@ -157,25 +157,25 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
             write_csv(target, text, overwrite=force)
         else:
             data = build_png(text) if suffix == ".png" else text.encode()
-            (write_whole if force else write_new)(target, data, mode=SHARED_MODE)
+            write_file(target, data, Request.FORCE if force else None)
     else:
-        from app.cli.sources import open_saves_for
-
-        target = open_saves_for(name).export(name, target, overwrite=force)
-        if _is_class(name):
-            note("The file has no keys, so you can share it. To move the class to another computer, add --with-keys.")
+        target = _export_run(name, target, force)
     print_text(f"exported to {target}", target)
 
 
-def _is_class(name: str) -> bool:
-    from app.base.storage.errors import StorageError
-    from app.run.saves.saved_classes import to_class_run
-    from app.run.saves.states import read_run
+def _export_run(name: str, target: Path, force: bool) -> Path:
+    """Export a save without keys. An automatic one takes its class along, while a named one is for sharing."""
+    from app.cli.sources import open_saves_for
+    from app.run.saves import transfer
 
-    try:
-        return to_class_run(read_run(open_saves(), name)).has_people
-    except StorageError:
-        return False
+    found = open_saves_for(name)
+    record = transfer.find_saved_class(found, name)
+    is_automatic = found.get_entry(name).is_automatic
+    target = transfer.export_save(found, name, target, record if is_automatic else None, overwrite=force)
+    if record is not None:
+        content = "the class's names and answers, but no keys" if is_automatic else "no answers and no keys"
+        note(f"The file has {content}. To move the class to another computer, add --with-keys.")
+    return target
 
 
 def _open_keys() -> "ClassKeys":
@@ -193,6 +193,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     from app.run.saves.journal import find_journal
     from app.run.saves.last_run import save_killed
     from app.run.saves.states import read_run
+    from app.run.saves.transfer import find_saved_class
     from app.server.classroom.keys import export_class
 
     if target.suffix.lower() in FORMATS:
@@ -203,10 +204,12 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
         find_journal(found.directory)
         note("Another chainroom is running. What it has not saved yet is not exported: end it first for that.")
     read_run(found, name)  # says what is wrong with the save
-    if not _is_class(name):
+    record = find_saved_class(found, name, is_wanted=True)
+    if record is None:
         raise click.ClickException(f"No one has joined the run {name}, so it has no keys.")
-    target, count = export_class(found, name, target, _open_keys(), password.read(is_new=True), overwrite=force)
-    note(f"The file holds {plural(count, 'key')}, encrypted with your password.")
+    secret = password.read(is_new=True)
+    target, count = export_class(found, name, target, record, keys=_open_keys(), password=secret, overwrite=force)
+    note(f"The file holds the whole class with its answers, and {plural(count, 'key')} encrypted with your password.")
     return target
 
 
@@ -222,21 +225,23 @@ def import_save(source: Path, name: str | None, password: PasswordSource, force:
     If the file's name is not valid for a save, it gets the nearest one that is free.
     """
     from app.base.storage.saves import CLASS_TABLE, open_save_file, read_save_file
+    from app.run.saves import transfer
+    from app.run.saves.saved_classes import name_serve
     from chain.replay import read
 
     document = read_save_file(source)
     read(document)  # validates the whole run before writing anything
     found = open_saves()
     if CLASS_TABLE not in open_save_file(source).tables():
-        print_text(f"imported as {found.import_file(source, name, overwrite=force)}")
+        print_text(f"imported as {transfer.import_save(found, source, name, overwrite=force)}")
+        if record := transfer.import_record(found, document):
+            note(f"To continue the class, run: {name_serve(found, '--class', '--resume', record.id)}")
         return
-    from app.run.saves.saved_classes import to_class_run
     from app.server.classroom.keys import import_class
-    from app.server.classroom.room import name_serve
 
     name = import_class(found, source, name, _open_keys(), password.read(), overwrite=force)
-    class_id = to_class_run(document).class_id
-    which = ("--resume", class_id) if class_id else (name,)
+    record = transfer.import_record(found, document)
+    which = (name,) if record is None else ("--resume", record.id)
     print_text(f"imported as {name}")
     print_text(f"To continue the class, run: {name_serve(found, '--class', *which)}")
     print_text("Students join again with their “code to rejoin” from your page.")
@@ -248,12 +253,14 @@ def import_save(source: Path, name: str | None, password: PasswordSource, force:
 @saves_option
 def delete_save(name: str, yes: bool) -> None:
     """Delete your saved run NAME."""
-    from app.run.saves.erasing import erase_save
+    from app.run.saves.erasing import describe_class_left, erase_save
 
     found = open_saves()
     entry = found.get_entry(name)
     if not yes and not sys.stdin.isatty():
         raise click.UsageError("Without a terminal, deleting needs --yes")
+    if class_left := describe_class_left(found, name):
+        note(class_left)
     if not yes:
         click.confirm(f"Delete {entry.name}?", abort=True, err=True)
     print_text(f"deleted {erase_save(found, name)}")

@@ -134,7 +134,7 @@ def _print_welcome(request: "ServeRequest", room: "Classroom", url: str) -> None
 def _print_farewell(request: "ServeRequest", room: "Classroom", problem: str) -> None:
     """Print how to continue. Raises ClickException if a problem has kept the run from being saved."""
     from app.cli.protocol_files import name_file_option
-    from app.server.classroom.room import name_serve
+    from app.run.saves.saved_classes import name_serve
 
     protocol = name_file_option(room.host.world.consensus.name)
     if request.is_class:

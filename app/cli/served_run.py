@@ -10,19 +10,30 @@ import click
 
 from app.base.formatting import format_clock, plural
 from app.base.storage.errors import StorageError
+from app.base.storage.installation import name_command
 from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.cli.base import note
 from app.cli.idle_keys import note_idle_keys
 from app.cli.protocol_files import leave_out_files
 from app.cli.scenario_options import list_short_options
 from app.cli.sources import ignore_protocol, is_scenario, link_source, read_save, read_scenario, refuse_changes
+from app.run.classes.links import find_class
+from app.run.classes.migration import find_class_of, migrate
+from app.run.classes.record import ClassIsOpen, check_is_free, find_record, read_records
 from app.run.saves.last_run import find_save, is_requested, link_continued, open_session, save_killed
-from app.run.saves.saved_classes import ClassRun, continue_class, list_class_runs, open_class, to_class_run
+from app.run.saves.saved_classes import (
+    continue_class,
+    describe_later,
+    find_later,
+    find_run,
+    name_serve,
+    open_class,
+    seat_class,
+)
 from app.run.saves.starting import DEFAULT_SCENARIO
-from app.run.saves.states import get_notes, read_run
+from app.run.saves.states import list_states, read_run
 from app.run.session import Session
-from app.run.tag import is_experiment
-from app.server.classroom.room import name_serve
+from app.run.work import holds_work
 from app.server.rpc.chains import build_dev_chain, give_chain_id
 from chain.replay import read
 from chain.scenario import Scenario
@@ -75,6 +86,16 @@ def open_served(
     to_dev_chain: Callable[[Scenario], Scenario] = build_dev_chain,
 ) -> Session:
     """Return a live session for a request. Raises ChainroomError, UsageError."""
+    try:
+        return _open_requested(request, saves, on_progress, to_dev_chain)
+    except ClassIsOpen as error:
+        other = name_serve(saves, "--class", "--new")
+        raise ClassIsOpen(f"{error} Stop that first, or begin another class with: {other}") from None
+
+
+def _open_requested(
+    request: ServeRequest, saves: Saves, on_progress: Progress, to_dev_chain: Callable[[Scenario], Scenario]
+) -> Session:
     killed = save_killed(saves)  # first, since it changes what the save "last" is
     wanted = request.read_run()
     if isinstance(wanted, Scenario):
@@ -84,28 +105,23 @@ def open_served(
     if request.is_dev and request.source == LAST:
         wanted = _find_dev_chain(saves) or wanted
     resumed = _find_killed(request, wanted, killed)
-    link = None
-    if request.source is not None and isinstance(wanted, dict) and resumed is None:  # a journal has its own link
-        link = link_source(saves, request.source, wanted)
-    if request.is_class:
-        assert wanted is not None
-        for other in killed:
-            if other is not resumed and other["commands"] and not to_class_run(other).has_begun:
-                _report_kept(saves, other, _KILLED)
-        session = _open_class(request, saves, resumed or wanted, on_progress)
+    for other in killed:
+        if other is not resumed:
+            _report_killed(request, saves, other)
+    if request.is_class and isinstance(wanted, Scenario):
+        session = _open_class(request, saves, wanted, on_progress)
     else:
-        if resumed is not None:
-            wanted = resumed
+        if resumed is not None and not request.is_class:
             note(f"{_KILLED} continues at {format_clock(resumed['end_us'])[:-4]}.")
         elif isinstance(wanted, Scenario):
             wanted = give_chain_id(wanted)
-        for other in killed:
-            if other is not resumed:
-                _report_kept(saves, other, _KILLED, to_class_run(other).class_id)
-        session = open_session(saves, wanted, request.seed, on_progress)
-    if link is not None:
-        link_continued(saves, session, link)
-    session.tag.is_visit &= is_experiment(session.simulation.scenario.name)
+        session = open_session(saves, resumed or wanted, request.seed, on_progress, is_class=request.is_class)
+        if request.source is not None and isinstance(wanted, dict) and resumed is None:  # a journal has its own link
+            link_continued(saves, session, wanted, link_source(saves, request.source, wanted))
+        session = _enter_class(request, saves, session, on_progress)
+    if request.is_class and not request.class_id:
+        _report_latest_class(saves, session)
+    session.tag.is_visit &= bool(session.simulation.scenario.kind)
     return session
 
 
@@ -143,64 +159,82 @@ def _find_killed(
     return next((run for run in reversed(killed) if is_requested(run, wanted, request.seed)), None)
 
 
-def _open_class(request: ServeRequest, saves: Saves, wanted: Scenario | SaveDocument, on_progress: Progress) -> Session:
-    runs = list_class_runs(saves)
-    if isinstance(wanted, Scenario):
-        session = open_class(
-            saves,
-            give_chain_id(wanted),
-            request.seed,
-            on_progress,
-            request.settings,
-            class_id=request.class_id,
-            is_named=request.source is not None,
-            is_new=request.is_new,
-            runs=runs,
-        )
-    else:
-        session = continue_class(saves, wanted, on_progress)
-        if not to_class_run(wanted).has_begun:  # each class that begins from it is another one
-            session.notes = ""
-    _report_class(saves, session, [run for run in runs if run.has_begun], is_chosen=bool(request.class_id))
-    return session
-
-
-def _report_class(saves: Saves, session: Session, runs: Sequence[ClassRun], *, is_chosen: bool) -> None:
-    """Say if the class has grown, or where the latest class is if another run was opened."""
-    digest = session.simulation.compute_digest()
+def _open_class(request: ServeRequest, saves: Saves, wanted: Scenario, on_progress: Progress) -> Session:
+    """Return the run of the class that matches a request, or of a new one. Say if the class has grown."""
+    session = open_class(
+        saves,
+        give_chain_id(wanted),
+        request.seed,
+        on_progress,
+        request.settings,
+        class_id=request.class_id,
+        is_named=request.source is not None,
+        is_new=request.is_new,
+    )
+    record = find_record(saves, session.tag.class_id)
+    if record is None or not record.has_begun:
+        return session
+    states = list_states(saves, session.simulation.seed)
+    earlier = find_run(states, record, record.lesson or record.network)
     world = session.simulation.world
-    notes = session.get_notes()
-    same = [run for run in runs if run.document["seed"] == session.simulation.seed and session.simulation.log]
-    earlier = next((run for run in same if get_notes(run.document) == notes), None)
     if earlier is not None and earlier.document["scenario"]["network"]["nodes"] < world.node_count:
         note(
             f"The class now has {plural(world.node_count, 'node')}. Its payments were repeated on "
             "the larger network, where other nodes found the blocks. So rewards, and payments from them, may differ."
         )
-        _report_kept(saves, earlier.document, "The smaller network")
+        if name := _keep(saves, earlier.document, "The smaller network"):
+            note(f"The smaller network is saved as “{name}”.")
     elif earlier is not None and 0 < earlier.document["scenario"].get("seats", 0) < world.seat_count:
         note(
             f"The class now has room for {world.seat_count}. When the lesson ends, its payments will be repeated on a "
             "larger network. So rewards, and payments from them, may differ."
         )
-    elif runs and not is_chosen and runs[0].document["digest"] != digest:
-        is_other = runs[0].class_id not in notes  # then its id leads to its present state, even after it has gone on
-        _report_kept(saves, runs[0].document, "The class that was open last", runs[0].class_id if is_other else "")
+    return session
 
 
-def _report_kept(saves: Saves, document: SaveDocument, what: str, class_id: str = "") -> None:
-    """Say where a run that is not continued is kept."""
-    if not (document["commands"] or document["bookmarks"] or to_class_run(document).has_begun):
-        note(f"{what} is not continued. Nothing was done in it.")
+def _enter_class(request: ServeRequest, saves: Saves, session: Session, on_progress: Progress) -> Session:
+    """Return the run in which a saved run's class goes on, if it has one. Raises ClassIsOpen."""
+    record = find_class(saves, session)
+    if record is None:
+        return session
+    check_is_free(saves, record)
+    later = find_later(saves, session, record)
+    if later is None:
+        return seat_class(session, record)
+    present = continue_class(saves, record, later, on_progress)
+    note(
+        f"The class {record.title} {describe_later(present)}. To take it back to this save, choose “Let others join” "
+        f"in the menu, after: {name_command('play', request.source or LAST)}"
+    )
+    present.is_playing |= not request.is_class
+    return present
+
+
+def _report_latest_class(saves: Saves, session: Session) -> None:
+    """Say how to continue the class that was open last, if this is another one."""
+    latest = next((record for record in read_records(saves) if record.has_begun), None)
+    if latest is not None and latest.id != session.tag.class_id:
+        command = name_serve(saves, "--class", "--resume", latest.id)
+        note(f"The class that was open last is not continued. It stays saved. To continue it, run: {command}")
+
+
+def _report_killed(request: ServeRequest, saves: Saves, document: SaveDocument) -> None:
+    """Say where the run of a killed program is. With ``--class``, that of a class is reported with its class."""
+    record = find_class_of(migrate(saves, lambda _: None), document)
+    class_words = ["--class", "--resume", record.id] if record is not None and record.has_begun else []
+    if request.is_class and (class_words or not holds_work(document)):
         return
+    if not (class_words or holds_work(document)):
+        note(f"{_KILLED} is not continued. Nothing was done in it.")
+    elif name := _keep(saves, document, _KILLED):
+        words = class_words or (["--dev", name] if _is_dev_chain(document) else [name])
+        note(f"{_KILLED} is not continued. It is saved as “{name}”. To continue it, run: {name_serve(saves, *words)}")
+
+
+def _keep(saves: Saves, document: SaveDocument, what: str) -> str:
+    """Return the name of a save for a run that is not continued, or say why it has none."""
     try:
-        name = find_save(saves, document)
+        return find_save(saves, document)
     except StorageError as error:
         note(f"{what} is not continued, and could not be saved under its own name: {error}")
-        return
-    words = [name]
-    if to_class_run(document).has_begun:
-        words = ["--class", "--resume", class_id] if class_id else ["--class", name]
-    elif _is_dev_chain(document):
-        words = ["--dev", name]
-    note(f"{what} is not continued. It is saved as “{name}”. To continue it, run: {name_serve(saves, *words)}")
+        return ""

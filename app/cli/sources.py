@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 
 import click
+from msgspec.structs import replace
 
 from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import has_suffix, remove_suffix
@@ -136,6 +137,8 @@ def read_scenario(source: str, settings: Sequence[str] = (), *, is_final: bool =
     path = find_scenario(source)
     name = remove_suffix(path.name, _SCENARIO_SUFFIX if has_suffix(path.name, _SCENARIO_SUFFIX) else path.suffix)
     scenario = apply_settings(load_scenario(read_text(path, SCENARIO_LIMIT_BYTES), name), settings)
+    if scenario.kind and (scenario.kind == "lesson" or path.parent != get_shipped_scenarios()):
+        scenario = replace(scenario, is_own=True)
     if warning := warn_of_memory(scenario):
         note(warning)
     if is_final:

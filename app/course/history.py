@@ -15,9 +15,11 @@ from app.course.records import Independence, compute_independence, find_first
 from app.course.runs import get_saved_revision, get_saved_student, get_scenario_name, parse_scenario_name
 from app.course.students import find_spelling, identify
 from app.course.syllabus import list_tasks
+from app.run.destroying import Remains, replace_save
 from app.run.lesson_records import LessonRecord, read_record, read_records
 from app.run.saves.last_run import find_save
-from app.run.tag import LESSON, find_tag, put_tag, read_tag
+from app.run.tag import LESSON, find_tag, holds_lesson, put_tag, read_tag
+from app.run.work import contains
 from chain.errors import ChainroomError
 from chain.replay import Bookmark
 
@@ -76,9 +78,7 @@ def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttem
     attempts = []
     entries = [entry for entry in saves.get_own_entries() if entry.problem is None]
     for entry in sorted(entries, key=lambda entry: entry.changed_at, reverse=True):
-        if not (scenario := str(entry.summary.get("scenario", ""))).startswith(LESSON):
-            continue
-        if only_seed not in (None, entry.summary.get("seed")):
+        if not holds_lesson(entry.summary) or only_seed not in (None, entry.summary.get("seed")):
             continue
         try:
             document = saves.read(entry.name)
@@ -87,7 +87,7 @@ def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttem
             revision = get_saved_revision(document.get("scenario"))
         except (ChainroomError, msgspec.ValidationError):
             continue
-        lesson = scenario.removeprefix(LESSON)
+        lesson = str(entry.summary["scenario"]).removeprefix(LESSON)
         student = get_saved_student(document)
         attempts.append(SavedAttempt(lesson, student, seed, save=entry.name, records=records, revision=revision))
     return attempts
@@ -178,7 +178,10 @@ def replace_records(bookmarks: list[Bookmark], records: list[LessonRecord]) -> l
 
 
 def gather_attempt(saves: Saves, attempts: Sequence[SavedAttempt], lesson: Lesson, student: str) -> str:
-    """Give the furthest save the misses and help of the others, and return its name, or "". Raises StorageError."""
+    """Return the name of a save with the furthest attempt and the misses and help of the others, or "".
+
+    Raises StorageError.
+    """
     furthest = find_furthest(attempts, get_full_name(lesson), student)
     if furthest is None:
         return ""
@@ -187,7 +190,8 @@ def gather_attempt(saves: Saves, attempts: Sequence[SavedAttempt], lesson: Lesso
         bookmarks = msgspec.convert(document.get("bookmarks", ()), list[Bookmark])
         if (updated := replace_records(bookmarks, furthest.records)) is not bookmarks:
             gathered = document | {"bookmarks": msgspec.to_builtins(updated)}
-            if find_tag(document) and not saves.get_entry(furthest.save).is_automatic:  # the learner has named it
+            is_named = find_tag(document) and not saves.get_entry(furthest.save).is_automatic
+            if is_named or not contains(gathered, document):
                 return find_save(saves, put_tag(gathered, read_tag(document).copy()))
-            saves.write(furthest.save, gathered, overwrite=True, other_tables=saves.read_other_tables(furthest.save))
+            replace_save(saves, furthest.save, gathered, Remains())
     return furthest.save

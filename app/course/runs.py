@@ -79,6 +79,7 @@ def prepare_start(
         title=title,
         description=lesson.idea,
         student=student,
+        is_own=False,
         course_revision=lesson.revision,
     )
     simulation = build(scenario, seed, rules_version=rules_version)
@@ -117,7 +118,7 @@ def get_scenario_name(lesson: Lesson) -> str:
 
 def split_scenario_name(simulation: Simulation) -> tuple[str, str]:
     """Return the name and the fingerprint of the lesson that a run belongs to; empty if none."""
-    return parse_scenario_name(simulation.scenario.name)
+    return parse_scenario_name(simulation.scenario.name) if simulation.scenario.kind == "lesson" else ("", "")
 
 
 def parse_scenario_name(scenario_name: str) -> tuple[str, str]:

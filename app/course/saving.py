@@ -1,20 +1,25 @@
 """Saving the run of a lesson, from the terminal and from its web page."""
 
-from itertools import count
+from contextlib import suppress
+from itertools import chain, count
 
 import msgspec
 
+from app.base.storage.errors import DamagedFile, NewerFile
 from app.base.storage.saves import SUFFIX, SaveDocument, Saves
 from app.course.editions import get_edition
 from app.course.history import add_misses, gather_attempt, is_ahead, read_attempts, read_saved_records, replace_records
 from app.course.lesson import Lesson
 from app.course.runs import get_revision, get_save_name, get_student
+from app.run.destroying import Remains, WouldLoseWork, replace_save
 from app.run.lesson_records import read_records
-from app.run.saves.journal import PAUSED
-from app.run.saves.last_run import is_continued, keep_run, save_killed, update_save
+from app.run.saves.last_run import keep_run, save_killed
 from app.run.saves.starting import record_session
 from app.run.session import Session
-from chain.errors import ChainroomError
+from app.run.tag import find_tag, put_class
+from app.run.work import PAUSED, continues
+from chain.errors import ChainroomError, InvalidReplay
+from chain.replay import read
 
 
 def save_lesson(saves: Saves, session: Session, name: str) -> str:
@@ -24,13 +29,24 @@ def save_lesson(saves: Saves, session: Session, name: str) -> str:
     """
     session.settle()
     _recall_misses(saves, session)
-    document = record_session(session)
+    document = put_class(record_session(session), session.tag)
     stem = get_save_name(session.simulation)
-    candidates = (f"{stem} {number}" if number > 1 else stem for number in count(1))
-    free = (candidate for candidate in candidates if is_continued(saves, candidate, document))
-    while not (name and can_replace(saves, name, session) and update_save(saves, name, document)):
-        name = next(free)
-    return name
+    numbered = (f"{stem} {number}" for number in count(2))
+    reason = Remains(dropped=session.stamp().dropped)
+    return next(free for free in chain([name or stem, stem], numbered) if _update(saves, free, document, reason))
+
+
+def _update(saves: Saves, name: str, document: SaveDocument, reason: Remains) -> bool:
+    """Write a lesson's run under a name that is free, or that of its earlier save. Return whether it was either."""
+    with saves.lock(name), suppress(WouldLoseWork, DamagedFile, NewerFile, InvalidReplay):
+        if not saves.is_free(name):
+            saved = saves.read(name)
+            read(saved)
+            if find_tag(saved) or not continues(document, saved):  # one with a tag is the user's
+                return False
+        replace_save(saves, name, document, reason)
+        return True
+    return False
 
 
 def _recall_misses(saves: Saves, session: Session) -> None:

@@ -18,7 +18,6 @@ from app.base.text import clean
 from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from app.run.lookalikes import shorten_apart
-from app.run.tag import LESSON
 from chain.contracts.evm.host import ZERO_ADDRESS
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call, Create
@@ -78,7 +77,7 @@ def _shorten_ethereum_address(address: Address) -> str:
 
 def is_lesson(world: World) -> bool:
     """Return whether a run is a lesson's, whose names mean its own people and contracts, whoever has joined."""
-    return world.setup.scenario_name.startswith(LESSON)
+    return world.setup.is_lesson
 
 
 _known = per_world(list[tuple[object, dict[Address, Holder]]])

@@ -13,8 +13,9 @@ from pathlib import Path
 from typing import Final
 
 from app.base.formatting import format_amount
-from app.base.storage.atomic import SHARED_MODE, STANDARD_STREAM, write_new, write_whole
+from app.base.storage.atomic import SHARED_MODE, STANDARD_STREAM
 from app.base.text import clean
+from app.run.destroying import Request, write_file
 from chain.ledger.parameters import LedgerParameters
 from chain.simulation.rows import build_rows, describe_transaction
 from chain.simulation.world import World
@@ -41,8 +42,8 @@ def write_csv(path: Path, text: str, *, overwrite: bool = False, mode: int = SHA
     Raises ExistingFile, StorageError.
     """
     is_stream = str(path) == STANDARD_STREAM
-    write = write_whole if overwrite and not is_stream else write_new
-    write(path, text.encode("utf-8" if is_stream else "utf-8-sig"), mode=mode)
+    content = text.encode("utf-8" if is_stream else "utf-8-sig")
+    write_file(path, content, Request.FORCE if overwrite else None, mode)
 
 
 def make_harmless(text: str) -> str:

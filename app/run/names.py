@@ -1,35 +1,51 @@
-"""What a run is called in the header and in lists."""
+"""What a run is called: in the header, in the list of runs and in messages."""
+
+from typing import NamedTuple
 
 from app.base.formatting import format_clock
 from app.run.protocols.presentation import find_presentation
 from app.run.session import Session
-from app.run.tag import LESSON, RunTag
+from app.run.tag import RunTag
 
 
-def name_run(session: Session, *, is_short: bool = False) -> str:
-    """Return the name of an open run. The short one is for the header, which shows the protocol anyway."""
+class Origin(NamedTuple):
+    """What a run can be named after, besides its tag."""
+
+    scenario: str
+    protocol: str
+    lesson: str
+    """The title of its lesson, or empty."""
+    class_name: str
+    """The name of the class that is in it now, or empty."""
+
+
+def name_run(session: Session) -> str:
+    """Return the name of an open run."""
     scenario = session.simulation.scenario
-    tag = session.tag
-    origin = name_origin(tag, scenario.name, scenario.title)
-    if tag.save.identity:
-        return origin
-    if is_short:
-        return origin if tag.branched_us is None else f"{origin} from {name_time(tag.branched_us)}"
-    return f"{origin} {describe_difference(tag, session.simulation.world.consensus.name)}".strip()
+    lesson = (scenario.title or scenario.name) if session.is_lesson else ""
+    origin = Origin(scenario.name, session.simulation.world.consensus.name, lesson, session.class_name)
+    return add_number(choose_name(session.tag, origin), session.tag.number)
 
 
-def name_origin(tag: RunTag, scenario: str, title: str) -> str:
-    """Return what a run came from: a lesson, a named save or a scenario."""
-    if scenario.startswith(LESSON):
-        return title or scenario
-    return tag.save.name if tag.save.name and not tag.save.is_automatic else scenario
-
-
-def describe_difference(tag: RunTag, protocol: str) -> str:
-    """Return how a future differs from the run that it came from, or an empty string."""
+def choose_name(tag: RunTag, origin: Origin) -> str:
+    """Return the name of a run, without the number that tells it from its namesakes."""
+    if origin.class_name:
+        return f"{origin.class_name}: {origin.lesson}" if origin.lesson else origin.class_name
+    save_name = "" if tag.save.is_automatic or origin.lesson else tag.save.name
+    if save_name and tag.save.identity:
+        return save_name
+    if tag.label or origin.lesson:
+        return tag.label or origin.lesson
     if tag.is_switched:
-        return f"under {find_presentation(protocol).title}"
-    return "" if tag.branched_us is None else f"branched at {name_time(tag.branched_us)}"
+        return f"under {find_presentation(origin.protocol).title}"
+    if tag.branched_us is not None:
+        return f"branch at {name_time(tag.branched_us)}"
+    return save_name or origin.scenario
+
+
+def add_number(name: str, number: int) -> str:
+    """Return a name with its number. The first of several namesakes has none."""
+    return f"{name} ({number})" if number > 1 else name
 
 
 def name_time(time_us: int) -> str:

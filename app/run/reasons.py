@@ -43,14 +43,18 @@ class Expired(_Reason, frozen=True):
     expiry_us: int
 
 
-class Reverted(_Reason, frozen=True):
+class Reverted(Struct, frozen=True):
     """A block has it, but its code failed."""
 
-    rule = "contract/revert"
     error: str
     """The machine's word for it, such as ``out of gas``."""
     output: bytes
     """What the contract reverted with."""
+
+    @property
+    def rule(self) -> str:
+        """None is cited if the machine has stopped the code, as when the gas ran out."""
+        return "contract/revert" if self.error == "reverted" else ""
 
 
 # The transaction holds itself up -------------------------------------------------------------------------------------

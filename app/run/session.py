@@ -24,11 +24,13 @@ from app.base.commands import NOW_KEY, name_key
 from app.base.models import ExperimentResult
 from app.run.blocks.index import get_index
 from app.run.bookmarks import Bookmarks
+from app.run.destroying import Request
 from app.run.engine_thread import Job
 from app.run.lesson_records import read_record
 from app.run.snapshots.checkpoints import Checkpoints
 from app.run.snapshots.run_cache import iter_cached
-from app.run.tag import LESSON, RunTag, is_experiment
+from app.run.tag import RunTag
+from app.run.work import RESULT, name_bookmarks, name_part
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.ledger.block_run import runs_code
 from chain.replay import Bookmark, Replay
@@ -84,13 +86,6 @@ class Answer(msgspec.Struct, frozen=True, tag_field="command", tag="answer"):
     """The question, since the teacher may have asked another one by now."""
 
 
-class NotesSource(Protocol):
-    """Has state that is saved with a run, and may change between saves."""
-
-    def build_notes(self) -> str:
-        """Return the current state as text."""
-
-
 class Guide(Protocol):
     """Acts on a live run at moments of its own choice, however fast the clock is, as a lesson does."""
 
@@ -131,8 +126,14 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """The ids of the payments that were scheduled in this future (app/views/wallet/scheduled_payments.py)."""
     results: dict[str, ExperimentResult] = field(default_factory=dict)
     """Latest results of the Lab's experiments that are not recorded in the run, by title."""
-    notes: str | NotesSource = ""
-    """What a class has besides the run: the text from a save, or the open class (app/server/classroom/room.py)."""
+    class_name: str = ""
+    """What the teacher calls the class that the tag refers to."""
+    is_served: bool = False
+    """Whether this program lets others join the run."""
+    given_up: Request | None = None
+    """What the user has asked for, if that ends the run without a save. Its journals then go too."""
+    known_parts: set[str] = field(default_factory=set)
+    """``list_parts`` when the run was last read or written."""
     clock: Callable[[], float] = time.perf_counter
     catch_up_us: TimeUs | None = None
     """Start of a branch while the run is still being recomputed up to there, or None."""
@@ -175,7 +176,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
 
     def __post_init__(self) -> None:
         self._computed_from_us = self.now_us
-        self.tag.is_visit |= self.replay is not None or is_experiment(self.simulation.scenario.name)
+        self.tag.is_visit |= self.replay is not None or bool(self.simulation.scenario.kind)
+        self.known_parts = self.list_parts()
         if self.own_from < 0:
             self.own_from = len(self.simulation.log)
 
@@ -197,12 +199,19 @@ class Session(msgspec.Struct, eq=False, dict=True):
     def stamp(self) -> RunTag:
         """Return the tag for a state of the run that is about to be written."""
         self.tag.revision += 1
-        is_in_past = not self.is_live and not self.notes  # a class always returns to its present
+        parts = self.list_parts()
+        self.tag.dropped = tuple(sorted(self.known_parts.union(self.tag.dropped) - parts))
+        self.known_parts = parts
+        is_in_past = not self.is_live and not self.tag.class_id  # a class always returns to its present
         return replace(self.tag, cursor_us=self.cursor_us if is_in_past else None, speed=self.speed)
 
-    def get_notes(self) -> str:
-        """Return the notes to save with the run."""
-        return self.notes if isinstance(self.notes, str) else self.notes.build_notes()
+    def list_parts(self) -> set[str]:
+        """Return the parts of the run's work that can be edited or removed."""
+        return name_bookmarks(self.bookmarks) | {name_part(RESULT, text) for text in self.encode_results()}
+
+    def encode_results(self) -> list[str]:
+        """Return ``results`` as they are saved."""
+        return [msgspec.json.encode(result).decode() for result in self.results.items()]
 
     @property
     def end_us(self) -> TimeUs:
@@ -289,7 +298,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
     @property
     def is_lesson(self) -> bool:
         """Whether the run belongs to a lesson."""
-        return self.simulation.scenario.name.startswith(LESSON)
+        return self.simulation.scenario.kind == "lesson"
 
     # Time ------------------------------------------------------------------------------------------------------------
 
@@ -545,8 +554,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
         """Return why nobody may mine into a wallet in this run; empty if the user may."""
         if self.is_lesson:
             return "in a lesson, you can't mine into your wallet, so that marks stay fair"
-        is_served = self.send is not None or not isinstance(self.notes, str)
-        return payees.IN_CLASS if is_served else payees.explain_no_payee(self.simulation.world)
+        is_shared = self.send is not None or self.is_served
+        return payees.IN_CLASS if is_shared else payees.explain_no_payee(self.simulation.world)
 
     def _complete_moment(self, time_us: TimeUs) -> None:
         """Handle all events up to a time. Not in a lesson, whose records and grading need the times of its actions."""
@@ -569,13 +578,13 @@ class Session(msgspec.Struct, eq=False, dict=True):
         self.bookmarks.add(bookmark)
         return bookmark
 
-    def branch(self, run: Simulation | None = None) -> "Session":
-        """Return a new future that continues from the cursor. This session is paused but otherwise unchanged.
+    def branch(self, run: Simulation | None = None, at_us: TimeUs | None = None) -> "Session":
+        """Return a new future that continues from a moment, by default the cursor. This session is only paused.
 
-        ``run`` is a simulation built in advance. The run is recomputed up to the cursor, over several ticks if needed.
+        ``run`` is a simulation built in advance. The run is recomputed up to there, over several ticks if needed.
         """
         self.settle()
-        at_us = self.cursor_us
+        at_us = self.cursor_us if at_us is None else at_us
         other = Session(run or self.build_branch(at_us), self.speed, self.is_playing, clock=self.clock)
         other.parent = self
         other.tag = self.tag.derive(branched_us=at_us)
@@ -604,6 +613,13 @@ class Session(msgspec.Struct, eq=False, dict=True):
         if base is not None and (index := get_index.find(own.world)) is not None:
             with suppress(RuntimeError):  # another thread has added to it; then the branch is indexed anew
                 get_index.put(run.world, index.copy_for(run.world))
+        return run
+
+    def build_branch_before(self, kept: int, report: Report = ignore_progress) -> Simulation:
+        """Return the same for the moment of a command, but with only the ``kept`` ones before it."""
+        log = self.simulation.log
+        run = self.build_branch(TimeUs(log[kept].time_us - 1), report)
+        run.feed(log[:kept])
         return run
 
     def _catch_up(self) -> None:

@@ -18,7 +18,6 @@ import msgspec
 from app.base.storage.installation import name_command
 from app.base.storage.paths import get_shipped_scenarios
 from app.run.snapshots.run_cache import iter_cached
-from app.run.tag import LESSON
 from chain.consensus.protocol_file import find_file_name
 from chain.encoding import build_reader, encode
 from chain.errors import ChainroomError, InvalidInput, InvalidProtocol, InvalidReplay
@@ -137,7 +136,7 @@ def write_line(simulation: Simulation, at_us: TimeUs, *, is_story: bool = False)
     data = encode(packed)
     line = PREFIX + urlsafe_b64encode(zlib.compress(data, 9)).decode().rstrip("=")
     has_sources = any(isinstance(entry.command, PublishContract) for entry in commands)
-    longest = LONGEST_WITH_SOURCES if has_sources or name.startswith(LESSON) else LONGEST
+    longest = LONGEST_WITH_SOURCES if has_sources or simulation.scenario.kind == "lesson" else LONGEST
     if len(line) > longest or len(data) > MAX_BYTES:
         allowed = "short enough for a line; ctrl+s saves it as a file"
         raise InvalidInput("moment", "a run with too many commands", allowed)

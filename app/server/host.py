@@ -9,13 +9,14 @@ import logging
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, Final
+from typing import Any, Final, Protocol
 
 import msgspec
 
 from app.base.storage.errors import StorageError
-from app.base.storage.saves import Saves
+from app.base.storage.saves import SaveDocument, Saves
 from app.run.blocks.index import get_index
+from app.run.destroying import Request
 from app.run.saves.journal import Journal
 from app.run.saves.last_run import build_document, keep_run
 from app.run.session import Session
@@ -34,6 +35,19 @@ ON_HOLD: Final = "The network is paused while the teacher's terminal shows anoth
 log: Final = logging.getLogger("chainroom.server")
 
 
+class Keeper(Protocol):
+    """Stores what a run's class has besides the run (app/server/classroom/keeping.py)."""
+
+    @property
+    def is_behind(self) -> bool: ...
+
+    def prepare(self, *, is_leaving: bool = False) -> None: ...
+
+    def write(self) -> None: ...
+
+    def close(self) -> None: ...
+
+
 class SessionHost:
     """Runs a session, publishes its events and stores its commands."""
 
@@ -41,6 +55,7 @@ class SessionHost:
         self.session = session
         self.saves = saves
         self._problem = ""
+        self._write_problem = ""
         self._failure: Failure | None = None
         """The error in the engine that has been logged, while the clock is paused because of it."""
         self._late_refusals: list[ChainroomError] | None = None
@@ -53,6 +68,7 @@ class SessionHost:
         """Experiments (app/server/routes/jobs.py)."""
         self.on_tick: Callable[[], None] = lambda: None
         """Called after each tick, before what has happened is stored."""
+        self.keeper: Keeper | None = None
         self.find_hold: Callable[[], str] = str
         """If the program that moves the run has turned away from its present: what the teacher has to do about it."""
         self._left: Session | None = None
@@ -60,15 +76,16 @@ class SessionHost:
         self._broadcast_count = len(session.simulation.history.records)
         self._journal = Journal(saves.directory)
         self._waiting: list[asyncio.Future[None]] = []
-        self._writing: asyncio.Task[None] | None = None
+        self._writing: asyncio.Task[Any] | None = None
         self._ticked = asyncio.Event()
         self._noted_s = 0.0
+        self._is_run_due = False
 
     @property
     def problem(self) -> str:
         """Why clients should not rely on the run; empty if they can."""
         if self._failure is None:
-            return self._problem
+            return self._problem or self._write_problem
         return f"The clock is paused: {self._failure.describe()}. The server's log has a line that reproduces it."
 
     @property
@@ -132,7 +149,8 @@ class SessionHost:
             get_index(self.world)  # updated here so that requests don't wait for it
         self._ticked.set()
         self._ticked = asyncio.Event()
-        if self._waiting or time.perf_counter() - self._noted_s >= NOTE_EVERY_S:
+        self._is_run_due |= time.perf_counter() - self._noted_s >= NOTE_EVERY_S
+        if self._waiting or self._is_run_due:
             self._note()
         self._broadcast_news()
 
@@ -207,37 +225,56 @@ class SessionHost:
             raise refusal
         return subject
 
-    async def store(self) -> None:
-        """Wait until the run and a class's notes are on disk. Raises StorageError or OSError if this fails."""
+    async def store(self, *, has_run: bool = True) -> None:
+        """Wait until the class's record and the run are on disk. Raises StorageError or OSError if this fails.
+
+        Without ``has_run``, only the record has changed, which spares a write.
+        """
         await self.settle()
+        self._is_run_due |= has_run
         if self.is_lasting:
             self._waiting.append(kept := asyncio.get_running_loop().create_future())
             self._note()
             await kept
 
     def _note(self) -> None:
-        """Start writing a journal line, unless a write or an event is in progress."""
-        if self._writing is None and not self.session.is_busy:
+        """Start writing what is due, unless a write or an event is in progress."""
+        if self._writing is not None or self.session.is_busy:
+            return
+        if self.keeper is not None:
+            self.keeper.prepare()
+        line = {}
+        if self._is_run_due:
+            self._is_run_due = False
             self._noted_s = time.perf_counter()
-            waiting = self._waiting
-            self._waiting = []
-            self._writing = asyncio.create_task(self._write(self._build_line(), waiting))
+            line = self._journal.build_line(self.session)
+        waiting = self._waiting
+        self._waiting = []
+        self._writing = asyncio.create_task(self._write(line, waiting))
 
-    def _build_line(self) -> dict[str, Any]:
-        return self._journal.build_line(self.session, notes=self.session.get_notes())
+    @property
+    def _is_behind(self) -> bool:
+        return self._journal.is_behind or (self.keeper is not None and self.keeper.is_behind)
+
+    def _write_files(self, line: dict[str, Any]) -> None:
+        """Write the class's record, and then a line of the journal. Raises StorageError, OSError."""
+        try:
+            if self.keeper is not None:
+                self.keeper.write()
+        finally:  # later lines build on this one
+            if line or self._journal.is_behind:
+                self._journal.write(line)
 
     async def _write(self, line: dict[str, Any], waiting: list[asyncio.Future[None]]) -> None:
         error: Exception | None = None
         try:
-            was_behind = self._journal.is_behind
-            if line or was_behind:
-                await asyncio.to_thread(self._journal.write, line)
-            if was_behind:
-                self._problem = ""
+            if line or self._is_behind:
+                await asyncio.to_thread(self._write_files, line)
+            self._write_problem = ""
         except Exception as problem:  # waiting commands must get any error
             error = problem
-            self._problem = f"The journal cannot be written: {problem}"
-            log.error(self._problem)
+            self._write_problem = f"The journal cannot be written: {problem}"
+            log.error(self._write_problem)
         for kept in waiting:
             if not kept.done():  # not cancelled
                 kept.set_result(None) if error is None else kept.set_exception(error)
@@ -247,12 +284,13 @@ class SessionHost:
 
     async def finish_writing(self) -> None:
         """Wait until no line of the journal is being written."""
-        while (writing := self._writing) is not None:
-            await writing
+        while (writing := self._writing) is not None and not writing.cancelled():
+            await asyncio.wait([writing])
+            await asyncio.sleep(0)  # so that whoever has begun it can end it
 
-    def discard_journal(self) -> None:
-        """Delete the journal without saving the run. ``finish_writing`` must come right before, and ``open`` after."""
-        self._journal.close()
+    def release_journal(self) -> None:
+        """Close the journal, so that it can be deleted. ``finish_writing`` must come right before."""
+        self._journal.close(is_saved=False)
 
     async def leave(self) -> Session:
         """Stop, save and return the run, so that ``open`` can replace it.
@@ -263,27 +301,49 @@ class SessionHost:
         left = self._left = self.session
         left.is_playing = False
         left.seek(left.now_us - 1)  # refuses commands from now on
-        await self.finish_writing()
-        if problem := await asyncio.to_thread(keep_run, self.saves, build_document(left) or {}):
+        if problem := await self._save(left):
             self._left = None
             left.go_live()
             raise StorageError(problem)
         return left
 
-    def open(self, session: Session) -> None:
-        """Continue with another run."""
+    async def _save(self, session: Session) -> str:
+        """Save a run and its class. Return an error message or an empty string."""
+        await self.finish_writing()
+        if self.keeper is not None:
+            self.keeper.prepare(is_leaving=True)
+        self._writing = saving = asyncio.create_task(asyncio.to_thread(self._save_files, build_document(session)))
+        try:
+            return await saving
+        finally:
+            self._writing = None
+            if self._waiting:
+                self._note()
+
+    def _save_files(self, document: SaveDocument | None) -> str:
+        problem = ""
+        if self.keeper is not None:
+            try:
+                self.keeper.write()
+            except StorageError as error:
+                problem = f"The class is not saved: {error}."
+        return ("" if document is None else keep_run(self.saves, document)) or problem
+
+    def open(self, session: Session, request: Request | None = None) -> None:
+        """Continue with another run. Without a ``request`` that gives it up, the present one must be saved."""
+        self.session.given_up = request or self.session.given_up
         self._left = None
         self.session = session
         self._broadcast_count = len(session.simulation.history.records)
 
     async def close(self) -> str:
         """Save the run for the next start. Return an error message or an empty string. An error keeps the journal."""
-        await self.finish_writing()
-        document = build_document(self.session)
-        problem = await asyncio.to_thread(keep_run, self.saves, document) if document is not None else ""
+        problem = await self._save(self.session)
         if problem:
             with suppress(OSError, StorageError):  # the disk may have room for a line, but not for a save
-                await asyncio.to_thread(self._journal.write, self._build_line())
+                await asyncio.to_thread(self._write_files, self._journal.build_line(self.session))
+        if self.keeper is not None:
+            self.keeper.close()
         self._journal.close(is_saved=not problem)
         if not problem:
             cache_run(self.session.simulation, self.session.checkpoints)

@@ -297,7 +297,9 @@ def share() -> None:
 def save() -> None:
     """Export all files stored in this browser as a ZIP archive."""
     if visit.app is not None:
-        visit.app.run_worker(_save(visit.app))
+        from app.terminal.widgets.workers import start_worker
+
+        start_worker(visit.app, partial(_save, visit.app))
 
 
 async def _save(app: "ChainroomApp") -> None:
@@ -306,7 +308,7 @@ async def _save(app: "ChainroomApp") -> None:
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
         for path in sorted(get_home().rglob("*")):
-            if path.is_file() and not path.name.endswith((".lock", ".tmp", SUFFIX)):
+            if path.is_file() and not path.name.endswith((".lock", ".tmp", ".voters", SUFFIX)):
                 archive.write(path, path.relative_to(get_home()))
     send_file("chainroom.zip", content.getvalue())
 

@@ -22,12 +22,13 @@ from app.base.storage.errors import StorageError
 from app.base.storage.file_names import has_suffix, remove_suffix
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_home, get_saves, get_settings_file, get_wallet_file
-from app.base.storage.saves import LAST, NAME_LIMIT, SUFFIX, Saves, fit_name
+from app.base.storage.saves import LAST, NAME_LIMIT, RECORD_NAME, SUFFIX, Saves, fit_name
 from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings
 from app.base.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
 from app.run.contracts import own_contracts
 from app.run.saves.journal import take_abandoned
-from app.run.saves.last_run import keep_run
+from app.run.saves.last_run import keep_run, set_last_aside
+from app.run.saves.transfer import separate_last
 from app.views.wallet import labels
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook
 from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
@@ -68,6 +69,9 @@ def import_archive(files: Mapping[str, bytes]) -> str:
         merge.make_way_for_run(files[_LAST_RUN])
         write_whole(get_home() / POSITION_FILE, files.get(POSITION_FILE, b""))
     merge.add(files)
+    if _LAST_RUN in files:
+        with suppress(ChainroomError):  # an unreadable one is reported at the next start
+            separate_last(Saves(get_saves()))
     with suppress(ChainroomError):  # unwritable settings leave the choice as it is
         merge.choose_wallet(files)
     return merge.describe(_describe_import(files, [*merge.paths.values(), *merge.joined]))
@@ -78,20 +82,27 @@ def _is_exported(name: str) -> bool:
     return name.removesuffix(_BACKUP) in (*_WALLETS, *_LISTS) or name.startswith(tuple(_OWN_FOLDERS))
 
 
+def _is_record(name: str) -> bool:
+    """Return whether a file is the record of a class. One that differs from the user's is merged with that later."""
+    return name.startswith("saves/") and RECORD_NAME.fullmatch(PurePosixPath(name).stem) is not None
+
+
 def _describe_import(files: Mapping[str, bytes], paths: list[str]) -> str:
     """Say what an import has brought. ``paths`` is where its files are now."""
     if not any(map(_is_exported, files)):
         where = f" Its files are stored, the first as ~/{paths[0]}" if paths else ""
         return f"This is not an export: it has no wallet, run or settings.{where}"
     counts = {"wallet": sum(path in _WALLETS for path in paths)}
+    others = [path for path in paths if not _is_record(path)]
     for folder, (noun, suffix) in _OWN_FOLDERS.items():
-        counts[noun] = sum(path == folder + PurePosixPath(path).stem + suffix for path in paths)
+        counts[noun] = sum(path == folder + PurePosixPath(path).stem + suffix for path in others)
     parts = [plural(number, noun) for noun, number in counts.items() if number]
+    parts += [plural(number, "class", "classes")] if (number := len(paths) - len(others)) else []
     parts += [noun for name, noun in _LISTS.items() if name in paths]
     if not parts:
         return "No wallet or run was loaded."
-    *others, last = parts
-    return f"Loaded {', '.join(others)} and {last}." if others else f"Loaded {last}."
+    *first, last = parts
+    return f"Loaded {', '.join(first)} and {last}." if first else f"Loaded {last}."
 
 
 class Merge:
@@ -136,10 +147,7 @@ class Merge:
         if not last.exists() or last.read_bytes() == content:
             return
         with suppress(ChainroomError):  # an unreadable run stays, and the new one gets another name
-            document = saves.read(LAST)
-            name = saves.propose_name(document, last.stat().st_mtime)
-            saves.write(name, document, other_tables=saves.read_other_tables(LAST), is_automatic=True)
-            saves.delete(LAST)
+            name = set_last_aside(saves)
             self.notes.append(f"Your last run is saved as {name}. Press {name_key('run.open')} to open it.")
 
     def choose_wallet(self, files: Mapping[str, bytes]) -> None:
@@ -160,7 +168,7 @@ class Merge:
         if relative.is_absolute() or ".." in relative.parts or not relative.parts:
             raise ValueError("it is outside the folder of your files")
         path = get_home() / relative
-        is_run = path.parent == get_saves() and has_suffix(path.name, SUFFIX)
+        is_run = path.parent == get_saves() and has_suffix(path.name, SUFFIX) and not _is_record(name)
         if is_run:
             path = path.with_name(fit_name(remove_suffix(path.name, SUFFIX)) + SUFFIX)
         if name in _WALLETS:

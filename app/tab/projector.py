@@ -11,8 +11,9 @@ from starlette.types import Message
 
 from app.base.storage.persistence import PERSISTENCE
 from app.base.storage.saves import Saves
+from app.run.classes.migration import migrate
 from app.run.saves.last_run import save_killed
-from app.run.saves.saved_classes import list_class_runs, open_class
+from app.run.saves.saved_classes import open_class
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
 from app.server.authentication import SECRET_BYTES, Authenticator
@@ -36,13 +37,13 @@ class PageRequest(msgspec.Struct):
 def _open_latest(saves: Saves) -> Session:
     """Continue the class that was open last. One that can't be continued stays saved, and a new one begins."""
     save_killed(saves)
-    runs = list_class_runs(saves)
     scenario = read_shipped_scenario("class")
+    latest_id = next((record.id for record in migrate(saves, lambda _: None)), "")
     try:
-        return open_class(saves, scenario, None, lambda _: None, class_id=runs[0].class_id if runs else "", runs=runs)
+        return open_class(saves, scenario, None, lambda _: None, class_id=latest_id)
     except InvalidReplay as error:
         saves.on_notice(str(error))
-        return open_class(saves, scenario, None, lambda _: None, is_new=True, runs=runs)
+        return open_class(saves, scenario, None, lambda _: None, is_new=True)
 
 
 class TabServer:
@@ -52,7 +53,9 @@ class TabServer:
         saves = open_saves()
         self._access = Authenticator(os.urandom(SECRET_BYTES))
         host = SessionHost(_open_latest(saves), saves)
-        self._api = build_class_api(Classroom(host, self._access), self._access, openapi_url=None)
+        room = Classroom(host, self._access)
+        room.keeper.is_saved = True
+        self._api = build_class_api(room, self._access, openapi_url=None)
         self._tasks = {asyncio.create_task(host.run())}
         gc.enable()
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from rich.text import Text
 from textual import events
+from textual.worker import WorkerCancelled
 
 from app.base.background import IS_POSSIBLE, run_beside
 from app.base.commands import EVERYWHERE
@@ -30,6 +31,7 @@ from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
+from app.terminal.widgets.workers import start_worker
 
 if TYPE_CHECKING:
     from app.base.storage.accounts import WalletAccount
@@ -155,7 +157,7 @@ class ChainroomApp(NavigableProgram):
         self.app_resume_signal.subscribe(self, lambda _: self.refresh(layout=True))
         if IS_POSSIBLE and not (self._first_run.is_default or self.is_headless):
             self.delay_update(0.1)  # the engine has been imported, so a small network needs no skeleton before it
-        self.call_after_refresh(lambda: self.run_worker(self._start()))
+        self.call_after_refresh(lambda: start_worker(self, self._start))
 
     async def _start(self) -> None:
         follow_signals(self, self._leave)
@@ -170,7 +172,7 @@ class ChainroomApp(NavigableProgram):
         await self.home.mount_views("network", session.first_view, *(["contracts"] if session.has_story else []))
         self.home.begin()
         self.arrange_lesson()
-        self.run_worker(show_entry(self, self.home))
+        start_worker(self, partial(show_entry, self, self.home))
         if self.first_page:
             self.action_page(*self.first_page)
         else:
@@ -200,7 +202,7 @@ class ChainroomApp(NavigableProgram):
         """Start the clock and the journal."""
         calm_collector(self)
         self.clock.start()
-        self.set_interval(NOTE_EVERY_S, lambda: self.run_worker(self.write_journal()))
+        self.set_interval(NOTE_EVERY_S, lambda: start_worker(self, self.write_journal))
 
     async def write_journal(self) -> None:
         """Append the run's latest changes to its journal."""
@@ -235,7 +237,7 @@ class ChainroomApp(NavigableProgram):
     def _leave(self, number: int) -> None:
         """Quit on a signal, with the exit code that shells expect."""
         self.waits.is_silent = True  # the window may be closed, and Textual would wait until it can write to it
-        self.run_worker(self._quit(128 + number), exclusive=True, group="quit")
+        start_worker(self, partial(self._quit, 128 + number), exclusive=True, group="quit")
 
     async def action_quit(self) -> None:
         """Save the run and quit. The first time, offer to keep a throwaway account."""
@@ -250,7 +252,7 @@ class ChainroomApp(NavigableProgram):
                 self.start(ask)
                 return
         if self.session is not None and self.autosave.is_slow:  # an action would hold up the messages that draw it
-            self.run_worker(self._quit(0), group="quit")
+            start_worker(self, partial(self._quit, 0), group="quit")
         else:
             await self._quit(0)
 
@@ -283,11 +285,18 @@ class ChainroomApp(NavigableProgram):
             if has_run:
                 on_notice = self.saves.on_notice
                 self.saves.on_notice = notices.append  # the screen is about to close
+                await self._stop_serving()
                 problem = await self.autosave.save_run()
                 self.saves.on_notice = on_notice
             may_ask = has_run and not return_code
-            if not (may_ask and self.autosave.ask_to_leave(problem, lambda: self.run_worker(leave()))):
+            if not (may_ask and self.autosave.ask_to_leave(problem, lambda: start_worker(self, leave))):
                 await leave()
+
+    async def _stop_serving(self) -> None:
+        """Let a class's server save its run and end its journal, which it couldn't once the program ends."""
+        for worker in self.workers.cancel_group(self, "serve"):
+            with suppress(WorkerCancelled):
+                await worker.wait()
 
     async def on_unmount(self) -> None:
         """Keep the last changes after a crash."""
@@ -332,6 +341,7 @@ class ChainroomApp(NavigableProgram):
         from app.run.blocks.index import get_index
 
         get_index(self.session.simulation.world)
+        self.switcher.number_run()
         if self.session.has_applications:
             from app.views.contracts.exploits import bookmark_attacks
 
@@ -359,6 +369,14 @@ class ChainroomApp(NavigableProgram):
         if self.session is not None:
             await self.switcher.branch()
 
+    async def branch_before(self, kept: int, label: str) -> bool:
+        """Start another future that has only so many of the commands. Return whether it has begun."""
+        return await self.switcher.branch_before(kept, label)
+
+    def list_unsaved(self) -> "list[Session]":
+        """Return the open runs, besides the one on screen, that may have no save."""
+        return [*self.autosave.unsaved, *filter(None, [self.class_run])]
+
     async def switch_future(self, session: "Session") -> None:
         """Switch to another future and pause this one."""
         await self.switcher.switch_future(session)
@@ -373,7 +391,7 @@ class ChainroomApp(NavigableProgram):
         if self.run_shown.bookmarks:
             self.slide_show.follow_run(is_asked=is_asked)
         if is_asked:  # a second screen follows at once
-            self.run_worker(self.write_journal())
+            start_worker(self, self.write_journal)
 
     # Lessons and the tour ---------------------------------------------------------------------------------------------
 

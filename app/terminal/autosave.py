@@ -74,7 +74,7 @@ class Autosave:
         self._has_warned = False
         self._question: Dialog | None = None
         """The dialog about leaving a run that can't be saved."""
-        self._unsaved: list[Session] = []
+        self.unsaved: list[Session] = []
         """Futures that couldn't be saved; leaving tries again."""
 
     # The journal -----------------------------------------------------------------------------------------------------
@@ -98,7 +98,7 @@ class Autosave:
     async def _write_line(self, session: Session) -> None:
         """Append a line if anything has changed. Raises OSError, StorageError."""
         app = self._app
-        line = self._journal.build_line(session, app.get_view_name(), session.get_notes(), app.describe_lesson())
+        line = self._journal.build_line(session, app.get_view_name(), app.describe_lesson())
         if line or self._journal.is_behind:
             await run_beside(self._journal.write, line)
 
@@ -108,7 +108,7 @@ class Autosave:
         if session is None or not self.is_on or self._lock.locked() or session.simulation.is_damaged:
             return
         with suppress(Exception):  # the first error is the one to report
-            if line := self._journal.build_line(session, notes=session.get_notes()):
+            if line := self._journal.build_line(session):
                 self._journal.write(line)
             await self.end_journal()
 
@@ -137,10 +137,10 @@ class Autosave:
         for screen in self._app.screen_stack:
             if isinstance(screen, RunScreen):
                 screen.release_clock()
-        for future in self._unsaved[:]:
+        for future in self.unsaved[:]:
             document = build_document(future)
             if document is None or not await run_beside(keep_future, self._app.saves, document):
-                self._unsaved.remove(future)
+                self.unsaved.remove(future)
         problem = await self._save(keep_run)
         if problem and not self._journal.is_behind:
             problem += " Its journal has all of it: the next start saves the run."
@@ -149,7 +149,7 @@ class Autosave:
                 await run_beside(keep_captions, self._app.saves, future)
             except StorageError as error:
                 problem = problem or f"Your captions are not saved: {error}."
-        return problem or ("A future of this run is not saved." if self._unsaved else "")
+        return problem or ("A future of this run is not saved." if self.unsaved else "")
 
     def _list_captioned(self) -> list[Session]:
         """Return the open replays with captions that couldn't be saved when they were changed."""
@@ -160,7 +160,7 @@ class Autosave:
         session = self._app.session
         problem = await self._save(keep_future)
         if problem and session is not None:
-            self._unsaved.append(session)
+            self.unsaved.append(session)
             self._app.show_notice(f"This future is only kept until you quit: {problem}", "warning")
             await self.end_journal()
 
@@ -193,7 +193,7 @@ class Autosave:
         session = self._app.session
         is_changed = session is not None and session.changes != session.saved_changes
         is_lost = is_changed and self._journal.is_behind
-        if not problem or not (is_lost or self._unsaved or self._list_captioned()):
+        if not problem or not (is_lost or self.unsaved or self._list_captioned()):
             return False
         from app.terminal.shell.forms import Dialog, Form, FormButton  # slow, and the first view needs no form
 

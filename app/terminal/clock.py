@@ -20,6 +20,7 @@ from app.terminal.delivery import Delivery
 from app.terminal.due_payments import DuePayments
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.workers import start_worker
 from app.timeline.slides import Reader, is_watched
 from chain.consensus.protocol_file import describe_file_error
 from chain.simulation.simulation import Failure
@@ -160,7 +161,7 @@ class Clock:
             if is_on_way and session.is_story and session.failure is None:
                 rewind(session)
             elif is_on_way:
-                self._app.run_worker(self._autosave.cache_moment())
+                start_worker(self._app, self._autosave.cache_moment)
 
     def _choose_frames_per_s(self, session: Session) -> int:
         if session.is_at_rest:

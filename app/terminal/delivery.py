@@ -11,7 +11,8 @@ drawing  the top screen and the run         it is left out, and only the progres
 a write  the run                            it is left out, and the next one includes it
 ======== ================================== =========================================================
 
-Before anything reaches another run than the last time, all screens forget the former one.
+Before anything reaches another run than the last time, all screens forget the former one. They also forget what
+they have read while a run was still being computed up to its moment.
 """
 
 import time
@@ -40,7 +41,7 @@ class Delivery:
     def __init__(self, app: Program, draw_bars: "Callable[[RunScreen, Session], None]") -> None:
         self._app = app
         self._draw_bars = draw_bars
-        self._run: tuple[Session, World] | None = None
+        self._run: tuple[Session, World, bool] | None = None
         """What the screens remember things of. A session gets another world when it is turned into a replay."""
         self.input_s = 0.0
         """When the latest key or click came, by ``time.perf_counter``."""
@@ -55,7 +56,7 @@ class Delivery:
         if self._app.life_cycle.phase is not Phase.READY:
             return None
         former = self._run
-        self._run = self._app.run_shown, self._app.world
+        self._run = self._app.run_shown, self._app.world, self._app.run_shown.catch_up_us is None
         if former not in (None, self._run):
             self._forget_run()
         return self._app.session

@@ -15,7 +15,7 @@ from app.terminal.widgets.internals import mount_installed_screen
 
 W = TypeVar("W")
 P = TypeVar("P", bound=Screen[None])
-IMPORTED_EARLY: Final = ("menu:build_menu", "timeline.saved_runs:ask_open", "course.lesson:ask_lesson")
+IMPORTED_EARLY: Final = ("menu:build_menu", "timeline.run_list:ask_open", "course.lesson:ask_lesson")
 """Pages that most people open, and whose modules take longer to import than a key should."""
 
 

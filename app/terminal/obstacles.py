@@ -49,6 +49,17 @@ def _explain_following(now: Situation) -> str:
     return "You are following it." if isinstance(now.screen, FollowPage) else ""
 
 
+def _explain_undoing(now: Situation) -> str:
+    from app.terminal.shell.forms import Refused
+    from app.terminal.timeline.undo import plan_undoing
+
+    try:
+        plan_undoing(now.app, now.item)
+    except Refused as reason:
+        return str(reason)
+    return ""
+
+
 def _explain_debugging(now: Situation) -> str:
     from app.run.contracts.debugger import find_debugged
 
@@ -91,6 +102,7 @@ OBSTACLES: Final[dict[str, Callable[[Situation], str]]] = {
     "mining.start": _explain_mining,
     "mining.stop": _explain_end_of_mining,
     "thing.follow": _explain_following,
+    "thing.undo": _explain_undoing,
     "page.debug": _explain_debugging,
     "lab.stop": _explain_stopping,
     **dict.fromkeys(("access.grant", "access.revoke", "access.share", "access.own"), _explain_permitting),

@@ -58,9 +58,13 @@ def iter_choices(app: WalletProgram) -> Iterator[MenuEntry]:
             about = "Replay this run under it, with your payments and faults."
             switch = partial(app.start, replay_under, app, name)
             yield _build_offer(f"Switch to {protocol.title}", switch, about, f"{protocol.title}, {protocol.short}")
+    attacks = [
+        choice._replace(title=f"Attack: {choice.title}", more=f"{choice.title},{choice.more}")
+        for choice in build_choices(app)
+    ]
     for choices, start in (
         (faults.build_choices(app), partial(faults.start_fault, app)),
-        (build_choices(app), partial(start_attack, app)),
+        (attacks, partial(start_attack, app)),
         (protocols, lambda key: app.push_screen(NewRunScreen(key))),
         (list_scenario_choices(), lambda key: app.open_run(parse_choice(key))),
     ):

@@ -3,6 +3,7 @@
 import asyncio
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from typing import Final
 
@@ -12,10 +13,13 @@ from app.base.background import run_beside
 from app.base.crash_report import OUT_OF_MEMORY
 from app.base.formatting import format_clock
 from app.base.models import WorkView
+from app.base.storage.errors import StorageError
 from app.base.storage.saves import LAST
 from app.run.blocks.index import get_index
+from app.run.names import name_run
 from app.run.new_run import warn_of_line
 from app.run.saves import last_run
+from app.run.saves.run_rows import RunRows
 from app.run.saves.saving import take_captions
 from app.run.saves.starting import OWN, Source
 from app.run.session import Session
@@ -28,8 +32,12 @@ from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import Program
 from app.terminal.shell.waiting import Cancelled, Wait
 from app.terminal.widgets.modal import Modal
+from app.terminal.widgets.workers import start_worker
 from app.timeline.slides import begin_slides
 from chain.errors import ChainroomError, TooMuchWork
+from chain.simulation.simulation import Simulation
+from chain.snapshot import Report
+from chain.units import TimeUs
 
 POLL_INTERVAL_S: Final = 0.05
 """Interval between looks whether the user is done with a dialog of the run that is to be left."""
@@ -55,7 +63,7 @@ def _name_run(source: Source) -> str:
         return "Your network"
     if source.name.startswith("moment:"):
         return "This moment"
-    return f"The {'lesson' if source.prepare else 'run'} {source.name[:40]}"
+    return f"The {'lesson' if source.prepare else 'run'} {(source.title or source.name)[:40]}"
 
 
 class Switcher:
@@ -67,6 +75,7 @@ class Switcher:
         self._clock = clock
         self._autosave = autosave
         self._opening: Source | None = None
+        self._numbering: Session | None = None
 
     async def branch(self) -> None:
         """Start another future from the cursor."""
@@ -76,32 +85,57 @@ class Switcher:
         if session.is_live:
             app.show_notice(f"This is the present. Go back in time first, then press {way} to branch.")
             return
-        work = WorkView(f"Going back to {_name_moment(session.cursor_us)}")
-        try:
-            with self._clock.paused(), app.waits.begin(work) as wait:
-                await run_beside(session.settle)
-                at_us = session.cursor_us
-                run = await run_beside(session.build_branch, at_us, wait.report)
-                await run_beside(get_index, run.world)
-                wait.report(1)
-        except Cancelled:
-            app.show_notice(BRANCH_CANCELLED)
+        at_us = session.cursor_us
+        build = partial(session.build_branch, at_us)
+        if not await self._begin_future(at_us, build, lambda: session.cursor_us == at_us):
             return
-        if session is app.session and session.cursor_us == at_us:
-            await self._autosave.save_future()
-        if session is not app.session or session.cursor_us != at_us:
-            app.show_notice(f"There is no branch, because you went to another moment. Press {way} to branch here.")
-            return
-        self._enter(session.branch(run))
-        app.futures.append(app.run_shown)
-        calm_collector(app)
         if app.offers("run.adopt"):
             way_on = f"To go on with it as your own, press {describe_way(app, 'run.adopt')}."
         else:
             way_on = f"The other one stays open. Press {describe_way(app, 'run.futures')} to go back to it."
         app.show_notice(f"A new future begins here. {way_on}")
+
+    async def branch_before(self, kept: int, label: str) -> bool:
+        """Start another future that has only so many of the commands. Return whether it has begun."""
+        session = self._app.run_shown
+        if session.replay is None:
+            session.go_live()  # so that the way back leads to its present
+        at_us = session.simulation.log[kept].time_us
+        own_from = min(session.own_from, kept)
+        if not await self._begin_future(at_us, partial(session.build_branch_before, kept), lambda: True, label):
+            return False
+        self._app.run_shown.own_from = own_from
+        return True
+
+    async def _begin_future(
+        self, at_us: TimeUs, build: Callable[[Report], Simulation], is_wanted: Callable[[], bool], label: str = ""
+    ) -> bool:
+        """Build a future and enter it, unless the user cancels or has gone elsewhere. Return whether it is open."""
+        app = self._app
+        session = app.run_shown
+        try:
+            with self._clock.paused(), app.waits.begin(WorkView(f"Going back to {_name_moment(at_us)}")) as wait:
+                await run_beside(session.settle)
+                run = await run_beside(build, wait.report)
+                await run_beside(get_index, run.world)
+                wait.report(1)
+        except Cancelled:
+            app.show_notice(BRANCH_CANCELLED)
+            return False
+        if session is app.session and is_wanted():
+            await self._autosave.save_future()
+        if session is not app.session or not is_wanted():
+            way = describe_way(app, "run.branch")
+            app.show_notice(f"There is no branch, because you went to another moment. Press {way} to branch here.")
+            return False
+        future = session.branch(run, at_us)
+        future.tag.label = label
+        self._enter(future)
+        app.futures.append(future)
+        calm_collector(app)
         app.follow_run()
         app.show()
+        return True
 
     def _enter(self, session: Session) -> None:
         """Make a run the open one. Unless it is a visit, it is the user's own from now on."""
@@ -120,12 +154,35 @@ class Switcher:
         app.follow_run()
         app.show()
 
+    def number_run(self) -> None:
+        """Find out, in the background, which number tells the open run from others of its name."""
+        app = self._app
+        session = app.run_shown
+        is_ready = session.catch_up_us is None and not session.is_busy and self._autosave.is_on
+        if session.tag.number or session is self._numbering or not is_ready:
+            return
+        if (document := last_run.build_document(session)) is None:
+            return
+        self._numbering = session
+        name = name_run(session)
+
+        async def find_number() -> None:
+            number = 1
+            with suppress(StorageError):
+                found = await run_beside(RunRows, app.saves, document, session.tag.own_id)
+                number = next(row.number for row in found.rows if row.run and row.run.is_open)
+            if name_run(session) == name:  # it may have been saved or renamed meanwhile
+                session.tag.number = number
+            self._numbering = None
+
+        start_worker(app, find_number, group="number")
+
     def open_run(self, source: Source) -> None:
         """Open another run in place of this one. Errors are reported, not raised."""
         if source != self._opening:  # a second press must not begin again
             self._opening = source
             self._app.life_cycle.is_switching = True
-            self._app.run_worker(self._open_run(source), exclusive=True, group="open")
+            start_worker(self._app, partial(self._open_run, source), exclusive=True, group="open")
 
     async def _open_run(self, source: Source) -> None:
         app = self._app
@@ -144,7 +201,7 @@ class Switcher:
         self._app.withdraw(_tells_opening)
         name = "the run" if source.name.startswith("moment:") else source.name[:40]
         name = "your last run" if source.name == LAST else name
-        name = "your network" if source.kind == OWN else name
+        name = "your network" if source.kind == OWN else source.title[:40] or name
         self._app.show_notice(f"Opening {name} …{progress}", lasts_s=OPENING_NOTICE_S)
 
     async def _build_run(self, source: Source, wait: Wait) -> Session:
@@ -195,9 +252,10 @@ class Switcher:
             return
         while not app.life_cycle.is_switching and (app.input_queue.is_at_work or isinstance(app.screen, Modal)):
             await asyncio.sleep(POLL_INTERVAL_S)  # the user has gone on in the old run, perhaps in the search
+        app.run_shown.tag.view = app.get_view_name()
         with app.life_cycle.closing():
             problem = await self._autosave.save_run()
-        if self._autosave.ask_to_leave(problem, lambda: app.run_worker(self._show_run(session, source))):
+        if self._autosave.ask_to_leave(problem, lambda: start_worker(app, partial(self._show_run, session, source))):
             return
         if problem:
             app.show_notice(problem, "warning")
@@ -231,6 +289,8 @@ class Switcher:
         app.action_go("network")
         app.show()  # the views forget the former run before they prepare for this one
         self._home.begin()
+        if source.kind == OWN and session.tag.view:
+            self._home.go(session.tag.view)
         app.arrange_lesson()
         app.follow_captions()
         app.show()

@@ -8,8 +8,11 @@ from typing import Final, NamedTuple
 from app.base.commands import name_key
 from app.base.formatting import format_amount, format_clock, join_names, name_maker, plural
 from app.base.models import CaptionView
+from app.run.blocks.credits import read_block_reward
+from app.run.blocks.earnings import find_reward_status
 from app.run.blocks.heads import get_canonical, get_running_heads
 from app.run.blocks.healings import find_healing
+from app.run.blocks.known_chain import KnownChain
 from app.run.commands.command_words import describe_recorded, find_transaction
 from app.run.faults.side_words import describe_sides
 from app.run.faults.sides import is_disrupted, list_sides
@@ -223,7 +226,7 @@ def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: boo
     if healing is not None and (at_us - healing.over_us < stays_us or tip.published_us <= healing.over_us):
         is_long = len(healing.undone) > 1
         time_us = at_us if is_long and at_us - healing.over_us < stays_us else healing.over_us
-        return (time_us, _describe_loss(world, healing.undone)) if is_long or has_short else NOTHING
+        return (time_us, _describe_loss(world, healing.undone, at_us)) if is_long or has_short else NOTHING
     if fork is head:
         return NOTHING
     over_us = _find_end(world, tip, fork, head)
@@ -245,7 +248,7 @@ def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: boo
     undone = {record for end, base in ended for record in islice(world.tree.iter_branch(end), end.height - base.height)}
     if tip.height - fork.height == 1:
         return (over_us, _describe_winner(world, fork, at_us)) if has_short else NOTHING
-    return at_us if at_us - over_us < stays_us else over_us, _describe_loss(world, undone)
+    return at_us if at_us - over_us < stays_us else over_us, _describe_loss(world, undone, at_us)
 
 
 def _find_end(world: World, tip: BlockRecord, fork: BlockRecord, head: BlockRecord) -> TimeUs | None:
@@ -296,15 +299,17 @@ def _describe_winner(world: World, fork: BlockRecord, at_us: TimeUs) -> str:
     return f"The fork is over: all nodes build on {kept}, and {end}."
 
 
-def _describe_loss(world: World, undone: set[BlockRecord]) -> str:
+def _describe_loss(world: World, undone: set[BlockRecord], at_us: TimeUs) -> str:
     """Return what was lost with the blocks of abandoned branches."""
     tips = undone - {record.parent for record in undone}
-    made = [world.ledger.execution(record.hash) for record in undone]
-    coins = format_amount(sum(execution.subsidy + execution.tips for execution in made), world.setup.ledger, 1)
+    coins = format_amount(sum(read_block_reward(world, record).amount for record in undone), world.setup.ledger, 1)
+    known = KnownChain(world, at_us)
+    has_uncles = any(find_reward_status(known, record) in ("uncle", "possible uncle") for record in undone)
+    gone = "gone, except for any uncle reward" if has_uncles else "gone"
     which, pronoun = ("other one is", "it") if len(tips) == 1 else ("others are", "they")
     return (
         f"All nodes follow one chain again. The {which} lost: {plural(len(undone), 'block is', 'blocks are')} undone, "
-        f"the {coins} coins earned there are gone, and payments that only {pronoun} had wait again."
+        f"the {coins} coins earned there are {gone}, and payments that only {pronoun} had wait again."
     )
 
 

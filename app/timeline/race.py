@@ -14,6 +14,7 @@ from app.base.text import clean
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical, get_finalized, get_node_head
 from app.run.blocks.known_chain import KnownChain
+from app.run.blocks.movements import read_transfer
 from app.run.faults.side_words import name_present
 from app.run.faults.sides import list_sides
 from app.run.futures.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse, Stage
@@ -170,7 +171,9 @@ class Race:
         amount = format_coins(payment.action.amount, self._holders.ledger)
         if payment.is_from_faucet:
             return f"{amount} from the faucet"
-        phrase = describe_action(payment.action, self._holders)
+        if transfer := read_transfer(payment.action):
+            amount = "tokens"
+        phrase = describe_action(transfer or payment.action, self._holders)
         name = clean(phrase.object, PAYEE_LETTERS)
         return f"{amount} to {name}" if phrase.verb == "pay" else f"{phrase.verb} {name}"
 
@@ -180,7 +183,7 @@ class Race:
         payment = self._payments[key]
         if payment.is_from_faucet:
             return "the faucet's payment"
-        phrase = describe_action(payment.action, self._holders)
+        phrase = describe_action(read_transfer(payment.action) or payment.action, self._holders)
         return f"your payment to {clean(phrase.object, PAYEE_LETTERS)}" if phrase.verb == "pay" else "your transaction"
 
     def _conclude(self, key: PaymentKey) -> str:

@@ -157,7 +157,7 @@ def build_header(session: Session) -> HeaderView:
         clock=format_clock(at_us),
         state=get_state(session),
         is_replay=session.replay is not None,
-        run=name_run(session, is_short=True),
+        run=name_run(session),
     )
 
 

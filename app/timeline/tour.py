@@ -76,7 +76,7 @@ class Scene(NamedTuple):
 
 def fits(session: Session) -> bool:
     """Return whether the tour can go on in a run: the user's sandbox, or its replay."""
-    is_shared = bool(session.simulation.world.tables.owners or session.notes) or session.send is not None
+    is_shared = bool(session.simulation.world.tables.owners or session.tag.class_id) or session.send is not None
     if is_shared or session.is_copy or session.simulation.scenario.name != DEFAULT_SCENARIO:
         return False
     return session.replay is None or session.own_from < len(session.replay.document.commands)

@@ -10,6 +10,7 @@ from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from app.run.payments.payment import Payment, read_payment
 from app.run.payments.refusals import list_refused
+from app.run.payments.token_payments import find_signed_payment
 from app.run.payments.transaction_view import State, Submission, TransactionViews
 from app.run.payments.transaction_words import describe_difference, describe_reason, describe_why, name_inclusion
 from app.run.protocols.finality import get_promise
@@ -56,7 +57,8 @@ def list_payments(
     )
     submissions: list[Submission] = [*refused, *reversed(_select(world, now_us, address))]
     submissions.sort(key=lambda submission: submission.submitted_us)  # in one moment, a correction follows a refusal
-    payments = (read_payment(views.get(submission), address) for submission in reversed(submissions[-NEWEST:]))
+    newest = (views.get(submission) for submission in reversed(submissions[-NEWEST:]))
+    payments = (find_signed_payment(view, address) or read_payment(view, address) for view in newest)
     return [
         PaymentModel(
             text=_describe_payment(world, holders, payment, has_messages=has_messages),
@@ -106,14 +108,15 @@ def _describe_payment(world: World, holders: Holders, payment: Payment, *, has_m
 
 
 def _describe_amount(world: World, payment: Payment) -> str:
-    coins = format_coins(abs(payment.amount), world.setup.ledger)
-    if payment.view.ending is not None:
-        return f"{payment.state}: {coins} not paid" if payment.amount else payment.state
+    moves_something = bool(payment.tokens or payment.amount)
+    amount = payment.tokens or format_coins(abs(payment.amount), world.setup.ledger)
+    if payment.view.ending is not None or payment.is_declined:
+        return f"{payment.state}: {amount} not paid" if moves_something else payment.state
     if payment.is_own:
-        return f"{coins} to yourself"
-    if not payment.amount:
+        return f"{amount} to yourself"
+    if not moves_something:
         return "contract"
-    return f"-{coins}" if payment.signed_amount < 0 else f"+{coins}"
+    return f"-{amount}" if (payment.signed_tokens or payment.signed_amount) < 0 else f"+{amount}"
 
 
 def _describe_progress(payment: Payment) -> str:
@@ -126,7 +129,7 @@ def _describe_progress(payment: Payment) -> str:
     where = f"In block {name_inclusion(view, is_yours=True)}, made by {name_maker(world, view.block, FULL_CELLS)}"
     if payment.is_outgoing:
         where += f", for a fee of {format_coins(view.fee, world.setup.ledger, 3)}"
-    if view.has_failed:
+    if payment.state == "failed":
         return f"{where}. {describe_why(view)}"
     if view.state == "final" and view.side is not None:
         return f"{where}. {describe_difference(view, is_yours=True)}"

@@ -4,6 +4,7 @@ The manifest follows ADL's Content Aggregation Model 1.2 and its schemas, ``imsc
 """
 
 import io
+import re
 import zipfile
 from html import escape
 from typing import Final, NamedTuple
@@ -19,6 +20,9 @@ from chain.errors import InvalidInput
 MAX_SUSPEND_LETTERS: Final = 4096
 """``cmi.suspend_data`` is a CMIString4096."""
 FOLDER: Final = STATIC / "scorm"
+MODULES: Final = ("platform.js", "banner.js", "note.js", "freshness.js", "outbox.js", "player.js")
+"""Each comes after those that it imports."""
+IMPORT_OR_EXPORT: Final = re.compile(r"^import [^;]+;\n|^export ", re.MULTILINE)
 MANIFEST: Final = """<?xml version="1.0" encoding="UTF-8"?>
 <manifest identifier="{identifier}" version="1"
     xmlns="http://www.imsproject.org/xsd/imscp_rootv1p1p2"
@@ -65,7 +69,7 @@ def build_package(site: str, lesson_set: LessonSet, code: str = "") -> Package:
     files = {
         "imsmanifest.xml": MANIFEST.format(identifier=identifier, title=title),
         "index.html": page.replace("TITLE", title).replace("ADDRESS", escape(f"{parse_site(site)}#{target}")),
-        "player.js": (FOLDER / "player.js").read_text(encoding="utf-8"),
+        "player.js": build_script(),
     }
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
@@ -73,6 +77,12 @@ def build_package(site: str, lesson_set: LessonSet, code: str = "") -> Package:
             archive.writestr(name, text)
     more = "-and-more" if len(lesson_set.names) > 1 else ""
     return Package(f"{lesson_set.names[0]}{more}-scorm.zip", content.getvalue())
+
+
+def build_script() -> str:
+    """Return the page's modules as one plain script, since modules need the right content type from the platform."""
+    sources = [(FOLDER / name).read_text(encoding="utf-8") for name in MODULES]
+    return "\n".join(['"use strict";', *(IMPORT_OR_EXPORT.sub("", source) for source in sources)])
 
 
 def _check(lesson_set: LessonSet) -> None:

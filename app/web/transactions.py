@@ -10,7 +10,7 @@ from app.run.address_holders import Holders
 from app.run.blocks.movements import AssetMovement
 from app.run.cache import per_world
 from app.run.contracts.contracts import ContractLibrary, get_deployed
-from app.run.contracts.tokens import get_token
+from app.run.payments.tokens import get_token
 from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.run.payments.transaction_words import describe_deed, describe_reason
 from chain.consensus.block_tree import BlockRecord

@@ -20,6 +20,7 @@ from app.course.saving import can_replace, save_lesson
 from app.course.view import describe
 from app.course.wording import Reader
 from app.figures.model import Figure
+from app.run.destroying import Request, replace_save
 from app.run.saves.last_run import continue_document
 from app.run.saves.starting import record_session
 from app.run.session import SPEEDS, Session
@@ -218,7 +219,7 @@ class WebLesson(PageRun):
         if session is not self.session:
             self.session = session
             if self._save_name and can_replace(self._saves, self._save_name, session):
-                self._saves.write(self._save_name, record_session(session), overwrite=True)
+                replace_save(self._saves, self._save_name, record_session(session), Request.RETRY)
         if session.bookmarks != self._bookmarks:
             self._bookmarks = tuple(session.bookmarks)
             self.save()

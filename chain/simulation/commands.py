@@ -305,7 +305,7 @@ class DropTransactions(BaseCommand, frozen=True, omit_defaults=True):
 
 
 class SetPayee(AtNode, frozen=True, omit_defaults=True):
-    """Make a miner pay its blocks to an address or, without one, keep them again. One miner at a time does so."""
+    """Make a miner pay its blocks to an address (base64) or, without one, keep them again. One miner at a time."""
 
     address: _Address | None = None
 

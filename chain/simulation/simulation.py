@@ -36,6 +36,9 @@ class ScenarioTexts(Protocol):
     @property
     def title(self) -> str: ...
 
+    @property
+    def kind(self) -> str: ...
+
 
 class Failure(NamedTuple):
     """An unexpected exception in an event or a command, and the last sound state before it."""

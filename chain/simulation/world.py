@@ -112,7 +112,7 @@ class WorldSetup:
     """Bytecode of contracts in the genesis block. Each must have an allocation."""
     is_storable: bool = True
     """Whether the run can have a snapshot (chain/snapshot.py). That of ``History``."""
-    scenario_name: str = ""
+    is_lesson: bool = False
     """For those who show the run. The engine doesn't read it."""
     seats: int = 0
     """How many participants can join, if more than there are nodes. A lesson that a class only votes on has seats

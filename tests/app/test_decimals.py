@@ -22,7 +22,6 @@ from chain.simulation.simulation import Simulation
 from chain.units import SECOND, Address, Amount, TimeUs
 from chain.wallet.address import encode_address
 from chain.wallet.payment_link import PaymentLink, format_link, parse_link
-from tests.helpers.quiet_pilot import in_menu
 from tests.helpers.wallet_player import play_with_coins
 
 WEI = 10**18
@@ -55,7 +54,7 @@ async def test_every_page_shows_the_right_amounts(home: Path) -> None:
         app.futures.append(other)
         await player.press("f")
         await player.see("+100 ")
-        await player.press(*in_menu("Futures"), "enter", "enter")
+        await app.switch_future(app.futures[0])
         await player.until(lambda: app.session is not other and app.screen is app.home, "the first run again")
         await player.see("spendable 100")
         await player.press("s", *encode_address(FIRST), "tab", *"0.000000000000000001", "tab", "tab", "enter")

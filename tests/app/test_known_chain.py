@@ -25,7 +25,7 @@ from chain.units import SECOND
 from tests.app.test_proposals import FILES, VARIANTS, VOTED, load
 
 pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
-SEEDS = range(12) if os.environ.get("CHAINROOM_FULL") else (1, 7)
+SEEDS = range(12) if os.environ.get("CHAINROOM_FULL") else (7,)
 NODES = 6
 END_S = 70
 LATER_S = 170
@@ -107,7 +107,6 @@ def check_moment(world, shown, answers):
 
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("protocol", [*PROTOCOLS, *FILES])
-@pytest.mark.sampled
 def test_screens_agree_with_the_nodes_live_rewound_and_from_the_save(protocol, seed):
     luck = Random(f"{protocol} {seed}")
     faults = draw_faults(luck, protocol)

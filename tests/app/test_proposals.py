@@ -265,7 +265,6 @@ def read_to_the_end(readings):
 
 @pytest.mark.statistics
 @pytest.mark.parametrize(("protocol", "state"), CASES)
-@pytest.mark.sampled
 def test_every_result_agrees_with_the_nodes(protocol, state):
     run = play(protocol, state)
     witness = Witness(protocol, run.world)

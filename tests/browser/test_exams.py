@@ -15,7 +15,6 @@ from tests.helpers.lesson_files import sample_tasks
 
 
 @pytest.mark.parametrize("task", sample_tasks(), ids=lambda task: task.name)
-@pytest.mark.sampled
 async def test_a_finger_solves_a_task_that_fits_the_phone(task: Lesson, open_page, tmp_path: Path) -> None:
     bridge = Bridge(await open_page(UPRIGHT), tmp_path)
     await bridge.open(task.name)

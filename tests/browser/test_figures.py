@@ -66,7 +66,6 @@ def list_touched(bridge: Bridge) -> list[str]:
 
 
 @pytest.mark.parametrize("name", [lesson.name for lesson in sample_course()])
-@pytest.mark.sampled
 async def test_a_finger_finishes_a_lesson_that_fits_the_phone(bridge: Bridge, name: str) -> None:
     page = bridge.page
     player = Player(page, bridge)

@@ -117,7 +117,6 @@ async def test_a_teacher_plays_a_plan_by_a_show_of_hands(site, open_page, reques
 
 
 @pytest.mark.parametrize("file", ["teacher.js", "class.dat"])
-@pytest.mark.sampled
 async def test_a_teacher_tries_again_after_a_failed_download(file, site, open_page, request):
     teacher = await open_page(PROJECTOR)
     with serve_folder(request.config.rootpath / "try") as host:

@@ -58,6 +58,31 @@ LOSE_TRANSACTION = """
 })
 """
 """Lets the next transaction never end, as Chromium does with one that begins while it clears the database."""
+HOLD_OPENINGS = """
+() => {
+  const { open } = IDBFactory.prototype;
+  self.held = [];
+  IDBFactory.prototype.open = (...values) => {
+    held.push({ values });
+    return held.at(-1);
+  };
+  self.answerAllButFirst = () => {
+    IDBFactory.prototype.open = open;
+    for (const late of held.slice(1)) {
+      const request = indexedDB.open(...late.values);
+      for (const event of ["onupgradeneeded", "onsuccess"])
+        request[event] = () => Object.assign(late, { result: request.result })[event]();
+    }
+  };
+}
+"""
+"""Leaves requests for the database unanswered, as Chromium may from the first one that comes while it clears it."""
+DELETE_DATABASE = """
+() => new Promise((done) => {
+  const request = indexedDB.deleteDatabase("/home/chainroom");
+  request.onsuccess = request.onblocked = ({ type }) => done(type);
+})
+"""
 WATCH_PERSIST = "StorageManager.prototype.persist = async () => (window.hasAsked = true)"
 
 
@@ -75,6 +100,13 @@ async def make_wallet(page: Page) -> None:
     await see(page, "step 4/4")
     await press(page, *PASSWORD, "Enter", *PASSWORD, "Enter")
     await see(page, "Your wallet is ready")
+
+
+async def list_exported(page: Page) -> set[str]:
+    async with page.expect_download() as download:
+        await page.get_by_role("button", name="Export").click()
+    with zipfile.ZipFile(await (await download.value).path()) as archive:
+        return set(archive.namelist())
 
 
 async def test_the_active_tab_saves_without_losing_data_of_other_tabs(
@@ -117,10 +149,7 @@ async def test_the_active_tab_saves_without_losing_data_of_other_tabs(
     await expect(second.locator("#unsaved")).to_contain_text("another tab")
     for text in ("from the first", "from the second", '"Maya"', '"Omar"'):
         await wait_until_kept(first, text)
-    async with first.expect_download() as download:
-        await first.get_by_role("button", name="Export").click()
-    with zipfile.ZipFile(await (await download.value).path()) as archive:
-        assert {"wallet.json", "wallet-2.json", "a.txt", "a-other-tab.txt"} <= set(archive.namelist())
+    assert {"wallet.json", "wallet-2.json", "a.txt", "a-other-tab.txt"} <= await list_exported(first)
 
 
 async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any], desktop: Page) -> None:
@@ -151,21 +180,31 @@ async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any
 
 
 @pytest.mark.parametrize("is_during_transaction", [False, True])
-@pytest.mark.sampled
-async def test_an_open_tab_stores_its_files_again_after_the_browser_has_cleared_them(
+async def test_a_tab_whose_storage_is_cleared_warns_exports_and_stores_its_files_again(
     serve, desktop, is_during_transaction
 ):
     server = serve()
-    await desktop.goto(f"{server.url}/try/")
-    await expect(desktop.locator("html")).to_have_attribute("data-engine", "ready")
+    await desktop.goto(f"{server.url}/try/{WALLET_VIEW}")
+    await see(desktop, "You have no wallet yet")
     await run_python(desktop, "open('/home/chainroom/a.txt', 'w').write('my homework')")
     await wait_until_kept(desktop, "my homework")
+    [worker] = desktop.workers
 
+    await worker.evaluate(HOLD_OPENINGS)
     if is_during_transaction:
-        await desktop.workers[0].evaluate(LOSE_TRANSACTION)
+        await worker.evaluate(LOSE_TRANSACTION)
     browser = await desktop.context.new_cdp_session(desktop)
     await browser.send("Storage.clearDataForOrigin", {"origin": server.url, "storageTypes": "indexeddb"})
-    await wait_until_kept(desktop, "my homework")
+    await expect(desktop.locator("#unsaved")).to_contain_text("has stopped storing")
+    assert "a.txt" in await list_exported(desktop)
+
+    await poll(lambda: worker.evaluate("held.length >= 3"))
+    await worker.evaluate("answerAllButFirst()")
+    await expect(desktop.locator("#unsaved")).to_be_hidden()
+    reader = await desktop.context.new_page()  # a page that has read the database before may get no answer either
+    await reader.goto(f"{server.url}/try/program.txt")
+    await wait_until_kept(reader, "my homework")
+    assert await reader.evaluate(DELETE_DATABASE) == "success"  # no late answer has left a connection open
 
 
 def test_file_names_suit_common_web_hosts(request: pytest.FixtureRequest) -> None:

@@ -55,7 +55,6 @@ async def test_a_distant_moment_can_be_cancelled_on_the_page_and_in_the_program(
 
 
 @pytest.mark.parametrize("view", ["", "&view=network"])
-@pytest.mark.sampled
 async def test_a_slow_lesson_from_a_link_asks_whether_to_go_on(view: str, host: Host, phone: Page) -> None:
     endless, short = (
         write_homework_link(host.url, Assignment(adopt_text("slow", SLOW.replace("20s", begin)), "Ana"))

@@ -26,25 +26,14 @@ KEPT = """
 async () => {
   const databases = await indexedDB.databases();
   if (!databases.some(({ name }) => name === "/home/chainroom")) return "";
-  const opening = indexedDB.open("/home/chainroom");
-  let database;
-  const files = await new Promise((done) => {
-    const findNothing = () => done([]); // the browser may clear the database at any of these steps
-    opening.onupgradeneeded = () => opening.transaction.abort(); // looking mustn't create it
-    opening.onerror = findNothing;
-    opening.onsuccess = () => {
-      database = opening.result;
-      database.onclose = findNothing;
-      const reading = database.transaction("FILE_DATA").objectStore("FILE_DATA").getAll();
-      reading.onerror = findNothing;
-      reading.onsuccess = () => done(reading.result);
-    };
-  });
-  database?.close();
+  const answer = (request) => new Promise((done) => (request.onsuccess = () => done(request.result)));
+  const database = await answer(indexedDB.open("/home/chainroom"));
+  const files = await answer(database.transaction("FILE_DATA").objectStore("FILE_DATA").getAll());
+  database.close();
   return files.map(({ contents }) => new TextDecoder().decode(contents)).join("");
 }
 """
-"""Returns the contents of the browser's stored files."""
+"""Returns the contents of the browser's stored files. After they were cleared, read them from a new page."""
 
 
 @asynccontextmanager

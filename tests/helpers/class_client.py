@@ -22,6 +22,13 @@ from chain.units import SECOND, TimeUs
 SETTINGS = ("network.nodes=12", "consensus.grind_hashes=0", "traffic.rate_per_s=0")
 
 
+def get_room(program: Any) -> Classroom:
+    """Return the class that a terminal serves."""
+    from app.terminal.serve import _serving
+
+    return _serving[program].room
+
+
 class SmallClass:
     """The server of a class, and the tokens of its teacher and students by name."""
 

@@ -172,7 +172,9 @@ class Walker:
 
     def _is_working(self):
         app = self.app
-        groups = ("open",) if app.screen.is_modal else ("open", "ask")  # the latter also waits for its dialogs
+        groups = ["open", "number"]
+        if not app.screen.is_modal:
+            groups.append("ask")  # it also waits for its dialogs
         is_opening = any(worker.group in groups for worker in app.workers)
         is_replaying = app.screen.is_modal and "esc cancel" in get_text(app) and REPLAYING in get_text(app)
         return is_opening or is_replaying or app.waits.shown is not None
@@ -196,6 +198,7 @@ class Walker:
             await asyncio.sleep(0)
             self._tick(0)
         await self.pilot.pause()
+        await self._wait_for_work()  # a run gets its number once it is computed
         paint(self.app)
 
     # Actions ---------------------------------------------------------------------------------------------------------
@@ -278,8 +281,7 @@ class Walker:
 
     async def switch_future(self):
         await self.choose_in_menu("run.futures")
-        await self.answer("", "enter")
-        await self.answer("", self.luck.choice(("enter", "enter", "enter", "c")))
+        await self.answer("", self.luck.choice(("up", "up", "down")), self.luck.choice(("enter", "enter", "f3")))
 
     async def write_caption(self):
         await self.choose_in_menu("run.bookmark")

@@ -184,7 +184,7 @@ def lock_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
         return
     from filelock import FileLock, Timeout  # imported here because it takes 80 ms and readers don't need it
 
-    lock = FileLock(str(get_lock_path(path)), timeout=timeout_s, mode=0o600)
+    lock = FileLock(str(get_lock_path(path)), timeout=timeout_s, mode=0o600, thread_local=False)
     with explain_errors(path, "cannot be locked: %s; nothing was changed"):
         try:
             lock.acquire()

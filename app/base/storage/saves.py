@@ -20,8 +20,7 @@ import re
 import stat
 import time
 import unicodedata
-from collections import Counter
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Callable, Container, Iterator, Mapping
 from contextlib import AbstractContextManager
 from datetime import UTC, datetime
 from itertools import chain, count
@@ -31,14 +30,13 @@ from urllib.parse import unquote
 
 from tinydb import TinyDB
 
+from app.base.storage.activity import describe_activity
 from app.base.storage.atomic import (
     BROKEN_LINK,
     SHARED_MODE,
-    STANDARD_STREAM,
     explain_errors,
     read_whole,
     write_new,
-    write_whole,
 )
 from app.base.storage.database import (
     LIMIT_BYTES,
@@ -51,7 +49,6 @@ from app.base.storage.database import (
     delete_database,
     get_document,
     hold_file,
-    lock_file,
     log_notice,
     open_tables,
     parse_tables,
@@ -78,6 +75,8 @@ BEFORE = "before"
 IMPORT_LIMIT_BYTES = LIMIT_BYTES
 CLASS_TABLE = "class"
 """Table of an exported class that holds its encrypted keys. It is never copied into a save."""
+RECORD_NAME = re.compile(r"[0-9a-f]{8}\.class(-.*)?")
+"""The names, without the suffix, of the records of classes and of their copies. They lie beside the saves."""
 _CLASS_LETTERS = 20  # of the name of a class, in those of its saves
 _STAMP_TABLE = "saved"
 _IDENTITY_BYTES = 8
@@ -85,11 +84,13 @@ _IDENTITY = re.compile(r"[0-9a-f]{16}")
 _LATEST_S = 2**34  # a time that every system can convert
 _LEFT_AT = re.compile(r" (\d{4}-\d\d-\d\d \d\d\.\d\d( \d+)?$|\d\d? [A-Z][a-z]{2}( \d\d\.\d\d( \d+)?)?, )")
 """The time in the names of replaced runs, at which they were left."""
+_DONE = re.compile(r"\d.*|only.*|")
+"""What follows that time. A long name is cut off."""
+_SET_ASIDE = f"{LAST}{SUFFIX}.unreadable-"
+"""How a last run is renamed that a release can't read. Another release may."""
+_STEM_LIMIT = NAME_LIMIT - 24
 FUTURE = " future "
 """Stands before the number in the names of futures that were left."""
-_KINDS = {"submit-transaction": "payment", "request-coins": "faucet request"}
-_KINDS |= dict.fromkeys(("double-spend", "turn-byzantine", "reorg"), "attack")
-"""What commands are called in the names of runs. Others are changes."""
 _RESERVED = {"con", "prn", "aux", "nul", *(f"{port}{number}" for port in ("com", "lpt") for number in range(10))}
 _TAKEN = "a save of this name exists already; it was not overwritten"
 _ALLOWED = f"1 to {NAME_LIMIT} letters, digits, spaces, '-', '_', ',' or '.', beginning with a letter or digit"
@@ -112,6 +113,10 @@ class SaveEntry(NamedTuple):
     """Tells it from other saves that have had its name. Empty if it is packaged or damaged."""
     is_automatic: bool = False
     """Whether the program has saved it when its run was left."""
+    is_guessed: bool = False
+    """Whether only its name suggests that, as with earlier releases. It may be a save of the user's."""
+    document: SaveDocument | None = None
+    """What it held when it was read, so that lists needn't read it again."""
 
     @property
     def problem(self) -> str | None:
@@ -133,6 +138,8 @@ def check_name(name: str) -> str:
         raise InvalidInput("name of a save", name, _ALLOWED)
     if name.partition(".")[0].lower() in _RESERVED:
         raise InvalidInput("name of a save", name, "any name that is not reserved by an operating system")
+    if RECORD_NAME.fullmatch(name):
+        raise InvalidInput("name of a save", name, "any name that is not like that of a class's record")
     return name
 
 
@@ -144,7 +151,7 @@ def fit_name(text: str) -> str:
     letters = "".join(letter for letter in letters if letter not in "'’" and unicodedata.category(letter)[0] != "M")
     words = re.findall(r"[\w,.-]+", letters.replace(SUFFIX, " json"))
     name = " ".join(words).lstrip(" -_.,") or "run"
-    if name.partition(".")[0].lower().rstrip(" ,") in _RESERVED:
+    if name.partition(".")[0].lower().rstrip(" ,") in _RESERVED or RECORD_NAME.fullmatch(name):
         name = f"run {name}"
     name = name[:NAME_LIMIT].encode()[: 3 * NAME_LIMIT - 8].decode(errors="ignore")  # with room for a number
     return unicodedata.normalize("NFC", name).rstrip(" .,")
@@ -165,15 +172,19 @@ def is_left(name: str) -> bool:
     return _LEFT_AT.search(name) is not None
 
 
-def is_automatic_name(name: str) -> bool:
-    """Return whether a name is like those that the program gives. Earlier releases recorded nothing else."""
-    return is_left(name) or re.search(rf"{FUTURE}\d+$", name) is not None
+def is_automatic_name(name: str, scenario: object) -> bool:
+    """Return whether the program could have given a run this name. Earlier releases recorded nothing else."""
+    found = _LEFT_AT.search(name) or re.search(rf"{FUTURE}\d+$", name)
+    if found is None or not _DONE.fullmatch(name[found.end() :]):
+        return False
+    stem = name[: found.start()]  # it may begin with the name of a class
+    return stem == build_stem(stem) and (stem.endswith(build_stem(scenario)) or len(stem) == _STEM_LIMIT)
 
 
 def build_stem(scenario: object) -> str:
     """Return a scenario's name in a form that save names can begin with."""
     plain = "".join(letter if letter.isalnum() or letter in "-_" else "-" for letter in str(scenario))
-    return plain.strip("-_")[: NAME_LIMIT - 24] or "run"
+    return plain.strip("-_")[:_STEM_LIMIT] or "run"
 
 
 def read_save_file(path: Path, limit_bytes: int = IMPORT_LIMIT_BYTES) -> SaveDocument:
@@ -200,9 +211,9 @@ def get_other_tables(database: TinyDB) -> Tables:
 def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveEntry:
     """Return the summary of a file, even if it is damaged. ``name`` is by default that of the file."""
     name = name or remove_suffix(path.name, SUFFIX)
-    is_automatic = is_automatic_name(name)
+    is_automatic = is_guessed = False
     summary = {}
-    failure = None
+    document = failure = None
     identity = ""
     size_bytes = 0
     changed_s = 0.0
@@ -212,13 +223,16 @@ def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveE
             size_bytes = status.st_size
             changed_s = status.st_mtime
         database = open_save_file(path)
-        summary = summarize(_get_run(database, path))
+        document = _get_run(database, path)
+        summary = summarize(document)
         stamp = get_document(database, _STAMP_TABLE) or {}
         saved_s = stamp.get("at_s")
         if isinstance(saved_s, int | float) and 0 <= saved_s < _LATEST_S:
             changed_s = saved_s
         if "automatic" in stamp:
             is_automatic = stamp["automatic"] == name
+        elif name != LAST and (stamp or not _has_tag(document)):  # otherwise it is a copy of an export
+            is_automatic = is_guessed = is_automatic_name(name, summary.get("scenario"))
         identity = str(stamp.get("id"))
         if not _IDENTITY.fullmatch(identity):  # earlier releases recorded none; an update records this one
             identity = hashlib.sha256(repr((changed_s, summary)).encode()).hexdigest()[: 2 * _IDENTITY_BYTES]
@@ -235,7 +249,21 @@ def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveE
         error=failure,
         identity="" if is_shipped else identity,
         is_automatic=(is_automatic or name == LAST) and not is_shipped,
+        is_guessed=is_guessed,
+        document=document,
     )
+
+
+def _has_tag(document: SaveDocument) -> bool:
+    """Return whether a run has a tag (app/run/tag.py), as those of 0.7.0 and later do."""
+    highlights = document.get("highlights")
+    return isinstance(highlights, list) and any(
+        isinstance(one, dict) and one.get("kind") == "tag" for one in highlights
+    )
+
+
+def _write_shared(path: Path, data: bytes) -> None:
+    write_new(path, data, mode=SHARED_MODE)
 
 
 class _SaveFile(NamedTuple):
@@ -264,6 +292,12 @@ class Saves:
         """Return the user's part of ``get_entries``, without reading the shipped saves."""
         return sorted(self._get_entries_in(self.directory, is_shipped=False), key=_get_position)
 
+    def get_shipped_entries(self) -> list[SaveEntry]:
+        """Return the rest of ``get_entries``."""
+        own = _name_saves(self.directory)
+        entries = self._get_entries_in(self.shipped, is_shipped=True)
+        return sorted((entry for entry in entries if entry.name not in own), key=_get_position)
+
     def get_entry(self, name: str) -> SaveEntry:
         """Return the summary of a save. Raises MissingFile, InvalidInput."""
         found = self._find(name)
@@ -284,6 +318,10 @@ class Saves:
     def is_own(self, name: str) -> bool:
         """Return whether the user has a save of this name, as opposed to a packaged one."""
         return os.path.lexists(self._get_path(name)) or name in _name_saves(self.directory)
+
+    def is_free(self, name: str) -> bool:
+        """Return whether a name is neither that of one of the user's saves, nor that of a backup which is left over."""
+        return not (self.is_own(name) or backup_of(self._get_path(name)).exists())
 
     def read(self, name: str) -> SaveDocument:
         """Return a saved run.
@@ -315,10 +353,11 @@ class Saves:
         identity: str = "",
         is_automatic: bool = False,
     ) -> Path:
-        """Save a run and return its file. An overwritten run is kept as the backup.
+        """Save a run and return its file. Only app/run/destroying.py may overwrite; the old run becomes the backup.
 
         ``saved_s`` is the time to record, by default the present one if the run has changed. Without an
         ``identity``, an overwritten save is brought up to date: it keeps its own, and stays automatic or named.
+        Without ``other_tables``, it keeps its own too.
 
         Raises ExistingFile, StorageError, InvalidInput.
         """
@@ -335,17 +374,21 @@ class Saves:
             is_replaced = not _is_same(get_document(database, _TABLE), document)
             was_protected = _is_protected(path)
             if saved_s is not None or is_replaced:
-                if not identity and (former := read_entry(path)).identity:
-                    identity = former.identity
-                    is_automatic = former.is_automatic
                 stamp = {
                     "at_s": time.time() if saved_s is None else saved_s,
                     "id": identity or make_identity(),
                     "automatic": name if is_automatic else "",
                 }
+                if not identity and (former := read_entry(path)).identity:
+                    stamp |= {"id": former.identity, "automatic": name if former.is_automatic else ""}
+                    if former.is_guessed:  # a guess must not become a record
+                        del stamp["automatic"]
                 put_document(database, _STAMP_TABLE, stamp)
             put_document(database, _TABLE, document)
-            database.storage.write((database.storage.read() or {}) | (other_tables or {}))
+            if other_tables is not None:
+                for table in get_other_tables(database):
+                    database.drop_table(table)
+                database.storage.write((database.storage.read() or {}) | other_tables)
         if was_protected and is_replaced:
             self.on_notice(f"The write-protected save {name} has been replaced. Its backup has the former version.")
         return path
@@ -378,38 +421,43 @@ class Saves:
         return new_name
 
     def propose_name(
-        self, document: SaveDocument, left_s: float, class_name: str = "", free: Container[str] = ()
+        self, document: SaveDocument, left_s: float, class_name: str | None = None, free: Container[str] = ()
     ) -> str:
         """Return an unused or ``free`` name for a run that was left at a time: ``classroom 22 Dec, 3 payments``."""
         left = datetime.fromtimestamp(left_s).astimezone()
         summary = summarize(document)
-        stem = build_stem(f"{class_name[:_CLASS_LETTERS]} {summary.get('scenario', '')}")
-        done = summary.get("done", "only watched")
+        stem = build_stem(f"{(class_name or '')[:_CLASS_LETTERS]} {summary.get('scenario', '')}")
+        done = summary.get("done", "only watched" if class_name is None else "1 class")
         day = f"{left.day} {left:%b}"
         days = chain((day, f"{day} {left:%H.%M}"), (f"{day} {left:%H.%M} {number}" for number in count(2)))
         names = (f"{stem} {day}, {done}"[:NAME_LIMIT].rstrip(" ,") for day in days)
-        return next(name for name in names if name in free or not self.is_own(name))
+        return next(name for name in names if name in free or self.is_free(name))
 
     def propose_future(self, document: SaveDocument) -> str:
         """Return an unused name for a future: ``classroom future 2``."""
         stem = build_stem(document["scenario"].get("name"))
-        return next(name for number in count(1) if not self.is_own(name := f"{stem}{FUTURE}{number}"))
+        return next(name for number in count(1) if self.is_free(name := f"{stem}{FUTURE}{number}"))
 
-    def export(self, name: str, target: Path, *, overwrite: bool = False, more: Tables | None = None) -> Path:
-        """Write a copy of a run to ``target``, a file or directory, with ``more`` tables. Return the file.
+    def export(
+        self,
+        name: str,
+        target: Path,
+        *,
+        write: Callable[[Path, bytes], None] = _write_shared,
+        more: Tables | None = None,
+        document: SaveDocument | None = None,
+    ) -> Path:
+        """Write a copy of a save to ``target``, a file or directory, and return the file.
 
+        It gets ``more`` tables, and ``document`` in place of its run.
         Raises MissingFile, DamagedFile, ExistingFile, StorageError, InvalidInput.
         """
         path = self._find(name).path
         database = open_save_file(path)
-        data = encode_save(_get_run(database, path), get_other_tables(database) | (more or {}))
+        data = encode_save(document or _get_run(database, path), get_other_tables(database) | (more or {}))
         if target.is_dir():
             target = target / path.name
-        if overwrite and str(target) != STANDARD_STREAM:
-            with lock_file(target):
-                write_whole(target, data, mode=SHARED_MODE)
-        else:
-            write_new(target, data, mode=SHARED_MODE)
+        write(target, data)
         return target
 
     def choose_name(self, source: Path) -> str:
@@ -419,22 +467,10 @@ class Saves:
             return name
         return choose_free(name, [LAST, BEFORE, *_name_saves(self.directory)], NAME_LIMIT)
 
-    def import_file(self, source: Path, name: str | None = None, *, overwrite: bool = False) -> str:
-        """Import a run from a file. Return its name, by default that of ``choose_name``.
-
-        Raises MissingFile, DamagedFile, NewerFile, ExistingFile, StorageError, InvalidInput, with no changes made.
-        """
-        database = open_save_file(source)
-        document = _get_run(database, source)
-        name = self.choose_name(source) if name is None else check_name(name)
-        tables = get_other_tables(database)
-        self.write(name, document, overwrite=overwrite, other_tables=tables, identity=make_identity())
-        return name
-
     def delete(self, name: str) -> Path:
         """Delete one of the user's saves and its backup. Raises MissingFile, StorageError, InvalidInput.
 
-        This is for a run that lives on under another name. app/run/saves/erasing.py deletes a run with its copies.
+        Only app/run/destroying.py calls this.
         """
         found = self._find(name)
         self._delete(found)
@@ -474,11 +510,21 @@ class Saves:
 
 def _name_saves(directory: Path) -> dict[str, Path]:
     """Return the files in a folder by the names of their saves. Raises StorageError."""
-    paths = list_files(directory, SUFFIX)
+    paths = [path for path in list_files(directory, SUFFIX) if not RECORD_NAME.fullmatch(path.stem)]
     files = {path.stem: path for path in paths if path.suffix == SUFFIX and _is_name(path.stem)}
     for path in sorted({*paths} - {*files.values()}):
         files[choose_free(name_file(path), [LAST, BEFORE, *files], NAME_LIMIT)] = path
+    for path in filter(_holds_run, sorted(directory.glob(f"{_SET_ASIDE}*[0-9]"))):
+        files[choose_free(fit_name(f"last set aside {path.name.removeprefix(_SET_ASIDE)}"), files, NAME_LIMIT)] = path
     return files
+
+
+def _holds_run(path: Path) -> bool:
+    try:
+        read_save_file(path)
+    except StorageError:
+        return False
+    return True
 
 
 def _move(path: Path, target: Path) -> None:
@@ -527,7 +573,8 @@ def summarize(document: SaveDocument) -> dict[str, str | int]:
     named = document
     if isinstance(scenario, dict):
         named = document | {"scenario": scenario.get("name"), "description": scenario.get("description")}
-        named["done"] = _describe_activity(document)
+        named["is_own"] = scenario.get("is_own")
+        named["done"] = describe_activity(document)
         consensus = scenario.get("consensus")
         named["protocol"] = consensus.get("protocol") if isinstance(consensus, dict) else None
     return {
@@ -535,20 +582,3 @@ def summarize(document: SaveDocument) -> dict[str, str | int]:
         for key, value in named.items()
         if (isinstance(value, str) and len(value) <= 240) or isinstance(value, int)
     }
-
-
-def _describe_activity(document: SaveDocument) -> str | None:
-    """Return what was done in a run: ``3 payments, 1 attack``. None if nothing was, or the run is damaged."""
-    try:
-        counts = Counter(_KINDS.get(entry["command"]["command"], "change") for entry in document["commands"])
-        counts["bookmark"] = len(document["bookmarks"])
-    except (KeyError, TypeError):
-        return None
-    parts = []
-    kinds = [kind for kind in ("payment", "attack", "change", "bookmark") if counts[kind]]
-    for kind in kinds or ["faucet request"]:  # only worth a mention if nothing else was done
-        if counts[kind] == 1:
-            parts.append(f"1 {kind}")
-        elif counts[kind] > 1:
-            parts.append(f"{counts[kind]} {kind}s")
-    return ", ".join(parts) or None

@@ -63,7 +63,9 @@ def manage_wallets(choose: str | None, rename: str | None, delete: str | None, y
             raise InvalidInput(
                 "confirmation", "none", "--yes, once its recovery phrase is on paper; nothing was deleted"
             )
-        keystore.at(entry.path).delete()
+        from app.run.destroying import erase_wallet  # slow import
+
+        erase_wallet(keystore.at(entry.path))
         print_text(f"deleted {entry.name}")
     entries = list_wallets(keystore)
     fields = [

@@ -1,7 +1,8 @@
 """``chainroom wallet``: balances, history and payments in a saved run."""
 
 import sys
-from collections import Counter
+from collections import Counter, defaultdict
+from collections.abc import Sequence
 from functools import cache, partial
 from pathlib import Path
 
@@ -15,7 +16,7 @@ from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
 from app.cli.wallet import LIMIT_BYTES, get_fields, open_wallets, wallet
-from app.cli.wallet.preview import print_preview
+from app.cli.wallet.preview import print_list, print_preview
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_node_head
@@ -23,13 +24,14 @@ from app.run.csv_export import write_csv
 from app.run.payments.fee_estimates import NORMAL_TIP
 from app.run.payments.income import Income
 from app.run.payments.income_words import describe_income, describe_outcome, name_income
-from app.run.payments.payment import Payment, format_change, format_signed, read_payment
+from app.run.payments.payment import Payment, TokenAmount, format_change, format_signed, read_payment
 from app.run.payments.transaction_words import describe_why, name_approval
-from app.views.wallet.batch_payments import FindAddress, parse_payments
+from app.views.wallet.balances import AccountView
+from app.views.wallet.batch_payments import FindAddress, ParsedPayments, parse_payments
 from app.views.wallet.payment_history import GetLabel, build_csv, describe_other, filter_payments, unfold
 from app.views.wallet.payments import Payments, build_action
 from chain.errors import InvalidInput
-from chain.ledger.actions import Batch, Transfer, check_memo
+from chain.ledger.actions import Transfer, check_memo
 from chain.ledger.parameters import LedgerParameters
 from chain.units import DAY, SECOND, TimeUs
 from chain.wallet.address import encode_address
@@ -60,8 +62,7 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
         return
     views = {row.id: row.view for row in rows if isinstance(row, Payment)}
     income = [row for row in rows if isinstance(row, Income)]
-    whole = [read_payment(view, chosen.address) for view in views.values()]  # one for each transaction
-    fields = [_build_fields(row, get_label) for row in unfold([*whole, *income])] if as_json else []
+    fields = _list_entries(found, rows, get_label) if as_json else []
     table = [(format_clock(row.time_us), row.state, *_describe_row(row, holders)) for row in rows]
     unsettled = (view for view in views.values() if view.trouble or view.is_waiting)
     reasons = [f"{format_clock(view.submission.submitted_us)} {view.state}: {describe_why(view)}" for view in unsettled]
@@ -77,6 +78,35 @@ def _describe_row(row: Payment | Income, holders: Holders) -> tuple[str, str, st
         return name_income(row), format_signed(row.amount, holders.ledger, 9), describe_income(row, 9)
     memo = row.memo or name_approval(row.view, holders)
     return describe_other(row, holders), format_change(row, holders.ledger, 9), memo
+
+
+def _list_entries(
+    account: AccountView, rows: Sequence[Payment | Income], get_label: GetLabel
+) -> list[dict[str, object]]:
+    """Return an entry for each transaction and each reward. Tokens have a key of their own, so that coins add up."""
+    with_coins = {payment.id for payment in account.payments}
+    whole: dict[bytes, Payment] = {}
+    tokens = defaultdict[object, list[dict[str, object]]](list)
+    for row in rows:
+        if isinstance(row, Payment):
+            whole[row.id] = read_payment(row.view, account.address) if row.id in with_coins else row
+            if row.tokens:
+                tokens[row.id.hex()].append(_build_token_fields(row, row.tokens))
+    income = (row for row in rows if isinstance(row, Income))
+    entries = (_build_fields(row, get_label) for row in unfold([*whole.values(), *income]))
+    return [entry | {"tokens": tokens[entry["transaction"]]} for entry in entries]
+
+
+def _build_token_fields(payment: Payment, tokens: TokenAmount) -> dict[str, object]:
+    return {
+        "token": tokens.token.unit,
+        "token_address": encode_address(tokens.token.address),
+        "decimals": tokens.token.decimal_count,
+        "state": payment.state,
+        "outgoing": payment.is_outgoing,
+        "amount": tokens.units,
+        "address": None if payment.other is None else encode_address(payment.other),
+    }
 
 
 def _build_fields(row: Payment | Income, get_label: GetLabel) -> dict[str, object]:
@@ -183,7 +213,12 @@ def send_coins(
     find_address = partial(find_payee, wallets, open_run)
     is_max = not faucet and str(amount).strip().lower() == "max"
     amount = "1" if is_max else amount  # until the fee is known
-    action = _build_action(to, amount, memo, many=many, ledger=run.read_ledger(), find_address=find_address)
+    if many is not None:
+        reading = _read_many(to, many, run.read_ledger(), find_address)
+        print_list(reading.payments, reading.warnings, Holders(open_run().world, wallets.get_labels()))
+        action = build_action(reading.payments)
+    else:
+        action = _build_transfer(to, amount, memo, run.read_ledger(), find_address)
     lock_save()
     payer = None if faucet else wallets.keystore.get_account(account)
     if payer is not None:
@@ -233,17 +268,10 @@ def _wait_for(payments: Payments, text: str) -> None:
     payments.session.go_live()
 
 
-def _build_action(
-    to: str | None,
-    amount: str | None,
-    memo: str,
-    many: Path | None,
-    ledger: LedgerParameters,
-    find_address: FindAddress,
-) -> Transfer | Batch:
+def _build_transfer(
+    to: str | None, amount: str | None, memo: str, ledger: LedgerParameters, find_address: FindAddress
+) -> Transfer:
     """Return the payment to send. Raises UsageError, InvalidInput, InvalidTransaction."""
-    if many is not None:
-        return _read_many(to, many, ledger, find_address)
     if to is None:
         raise click.UsageError("Enter TO and AMOUNT, a payment link, or --many FILE")
     units = None if amount is None else read_amount(amount, ledger)
@@ -260,7 +288,7 @@ def _build_action(
     return Transfer(recipient, units, memo)
 
 
-def _read_many(to: str | None, many: Path, ledger: LedgerParameters, find_address: FindAddress) -> Transfer | Batch:
+def _read_many(to: str | None, many: Path, ledger: LedgerParameters, find_address: FindAddress) -> ParsedPayments:
     if to is not None:
         raise click.UsageError("Use either TO and AMOUNT, or --many FILE")
     data, name = read_data(many, LIMIT_BYTES)
@@ -277,4 +305,4 @@ def _read_many(to: str | None, many: Path, ledger: LedgerParameters, find_addres
         raise click.ClickException(
             f"{many}: {problem}{'' if problem[-1] in '.?' else '.'} Write lines such as: Omar, 2.5, lunch"
         )
-    return build_action(reading.payments)
+    return reading

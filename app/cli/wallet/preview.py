@@ -1,13 +1,26 @@
-"""The wallet's warnings on the command line."""
+"""The wallet's review and warnings on the command line."""
 
 import sys
+from collections.abc import Sequence
 
 import click
 
+from app.base.formatting import format_coins
 from app.cli.base import note
+from app.run.address_holders import Holders
 from app.run.payments.transaction_words import describe_reason
 from app.views.wallet.payments import Draft, Payments
 from app.views.wallet.preview import preview_in_wallet
+from chain.ledger.actions import Transfer
+
+
+def print_list(payments: Sequence[Transfer], warnings: Sequence[str], holders: Holders) -> None:
+    """Print who gets how much on standard error. Warnings come last, where a long list can't push them out of sight."""
+    for payment in payments:
+        memo = f", memo “{payment.memo}”" if payment.memo else ""
+        note(f"{format_coins(payment.amount, holders.ledger)} to {holders.describe_long(payment.recipient)}{memo}")
+    for warning in warnings:
+        note(warning)
 
 
 def print_preview(payments: Payments, draft: Draft) -> None:

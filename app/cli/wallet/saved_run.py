@@ -18,6 +18,7 @@ from app.cli.scenario_options import protocol_file_option
 from app.cli.sources import is_path, open_saves_for, read_save, run_to
 from app.run.address_holders import Holders
 from app.run.bookmarks import Bookmarks
+from app.run.destroying import Request, write_save
 from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.run.payments.transaction_words import describe_why
 from app.run.saves.last_run import extend_document
@@ -103,7 +104,8 @@ class SavedRun(NamedTuple):
         run_to(simulation, TimeUs(simulation.now_us + parse_span(self.span)))
         document = extend_document(read_save(self.name), simulation)
         tables = self._read_other_tables()
-        open_saves().write(self._find_target(), document, overwrite=self.new_name is None, other_tables=tables)
+        request = Request.PAY if self.new_name is None else None
+        write_save(open_saves(), self._find_target(), document, request, other_tables=tables)
         cache_run(simulation)
         view = TransactionViews(world, simulation.now_us).find(sent.id)
         assert view is not None

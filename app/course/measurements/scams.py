@@ -15,7 +15,7 @@ from app.run.actions.language import build_own_action, find_account, find_addres
 from app.run.actions.signing_requests import get_request
 from app.run.address_holders import Holders
 from app.run.contracts.preview import compute_effects
-from app.run.contracts.tokens import ASK_GAS, get_token
+from app.run.payments.tokens import ASK_GAS, get_token
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log, Message, Result

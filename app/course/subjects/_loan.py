@@ -6,7 +6,7 @@ from app.course.conditions import format_value
 from app.course.probe import Probe
 from app.run.actions.language import find_account, find_address
 from app.run.contracts.calls import read_function
-from app.run.contracts.tokens import Token, TokenReader
+from app.run.payments.tokens import Token, TokenReader
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.contracts.library import load_artifact

@@ -38,11 +38,11 @@ from app.run.attacks import NETWORK_ATTACKS
 from app.run.contracts import arranged
 from app.run.contracts.calls import build_call, build_create
 from app.run.contracts.contracts import ContractLibrary, list_deployed
-from app.run.contracts.tokens import get_token
 from app.run.contracts.values import parse_value
 from app.run.faults.syntax import parse_fault
 from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.payments.signing import sign_action
+from app.run.payments.tokens import get_token
 from chain.contracts.abi import Abi, Function, encode_arguments
 from chain.contracts.library import iter_names, load_artifact
 from chain.crypto.keccak import compute_keccak

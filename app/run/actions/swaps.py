@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from app.run.actions.accounts import read_lesson_account
 from app.run.actions.payments import build_transaction_from
 from app.run.contracts.calls import build_call
-from app.run.contracts.tokens import Token, TokenReader
+from app.run.payments.tokens import Token, TokenReader
 from app.run.payments.transaction_view import TransactionViews
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Function

@@ -10,8 +10,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
+from app.run.blocks.credits import Credit, CreditKind, find_maker, iter_credits
 from app.run.blocks.heads import get_canonical
-from app.run.blocks.movements import read_token_movement
+from app.run.blocks.movements import read_token_movement, read_transfer
 from app.run.cache import per_world
 from chain.consensus.block_tree import BlockRecord
 from chain.lazy_list import LazyList
@@ -68,8 +69,14 @@ class RunIndex:
         """Indices of the transactions that name each address, in order of publication."""
         self.unnamed: dict[bytes, list[tuple[int, int]]] = {}
         """The transactions that have changed a balance without naming its address: their block's index, and theirs."""
-        self.rewarded: dict[bytes, list[BlockRecord]] = {}
-        """The blocks that pay each address, as their proposer or otherwise, in order of publication."""
+        self.credits: dict[bytes, dict[CreditKind, list[Credit]]] = {}
+        """What the blocks of all branches pay each address, in order of publication."""
+        self.uncle_credits: dict[int, list[Credit]] = {}
+        """What the blocks that name an uncle pay for it, by the uncle's index."""
+        self.token_calls: dict[bytes, list[int]] = {}
+        """Indices of the calls of ``transfer`` with each address as recipient, in order of publication."""
+        self.logging_tokens: dict[Address, int] = {}
+        """The contracts that have logged a transfer, each with the index of the first such block."""
         self.token_transfers: dict[bytes, dict[Hash, int]] = {}
         """The transactions in which a token has logged a transfer from or to each address, in order, each with the
         index of its first block."""
@@ -91,7 +98,7 @@ class RunIndex:
         """All addresses, also those that only logs name, by their first two bytes."""
         self.contracts: dict[Address, BlockRecord] = {}
         """First block that created each contract, by address."""
-        self._proposed: dict[bytes, list[tuple[BlockRecord, int]]] = {}  # blocks and their rewards in units
+        self._node_credits: dict[int, list[Credit]] = {}
         self._sent: dict[bytes, tuple[array[int], array[int]]] = {}  # nonces, indices
         self._mentioned: dict[Address, int] = {}  # addresses in logs, and the index of the first such block
         self._records = TransactionRecords()
@@ -144,6 +151,7 @@ class RunIndex:
         for party, transfers in later.token_transfers.items():
             if earlier := {transaction: index for transaction, index in transfers.items() if index < count}:
                 self.token_transfers[party] = earlier
+        self.logging_tokens = {token: index for token, index in later.logging_tokens.items() if index < count}
         for party, entries in later.unnamed.items():
             if kept := [(index, transaction) for index, transaction in entries if index < count]:
                 self._add_address(party)
@@ -163,6 +171,9 @@ class RunIndex:
             if end := bisect_left(indices, count):
                 self._add_address(address)
                 self.payments[address] = indices[:end]
+        for recipient, calls in later.token_calls.items():
+            if end := bisect_left(calls, count):
+                self.token_calls[recipient] = calls[:end]
         for sender, (nonces, indices) in later._sent.items():
             if end := bisect_left(indices, count):
                 self._sent[sender] = nonces[:end], indices[:end]
@@ -179,12 +190,13 @@ class RunIndex:
             for address in world.setup.allocations:
                 self._add_address(address)
             return
-        proposer = block.block.header.proposer
-        execution = world.ledger.execution(block.hash)
-        self._add_address(proposer)
-        self._proposed.setdefault(proposer, []).append((block, execution.subsidy + execution.tips))
-        for address in dict.fromkeys((proposer, *(reward.address for reward in execution.rewards))):
-            self.rewarded.setdefault(address, []).append(block)
+        self._add_address(block.block.header.proposer)
+        for address, credit in iter_credits(world, block):
+            self.credits.setdefault(address, {}).setdefault(credit.kind, []).append(credit)
+            if credit.earner is not None:
+                self._node_credits.setdefault(find_maker(world, credit.earner), []).append(credit)
+                if credit.earner is not block:
+                    self.uncle_credits.setdefault(credit.earner.index, []).append(credit)
 
     def _add_receipts(self, world: World, block: BlockRecord) -> None:
         execution = world.ledger.execution(block.hash)
@@ -197,6 +209,8 @@ class RunIndex:
         has_logs = any(receipt.logs for receipt in receipts)  # otherwise its transactions can stay packed
         for signed, receipt in zip(block.block.transactions if has_logs else (), receipts, strict=False):
             for movement in filter(None, map(read_token_movement, receipt.logs)):
+                assert movement.token is not None
+                self.logging_tokens.setdefault(movement.token, block.index)
                 for party in filter(None, (movement.source, movement.target)):
                     self.token_transfers.setdefault(party, {}).setdefault(signed.id, block.index)
         for receipt in receipts:
@@ -218,6 +232,8 @@ class RunIndex:
         for address in get_parties(signed):
             self._add_address(address)
             self.payments[address].append(record.index)
+        if transfer := read_transfer(signed.transaction.action):
+            self.token_calls.setdefault(transfer.recipient, []).append(record.index)
         nonces, indices = self._sent.setdefault(signed.sender, (array("q"), array("i")))
         nonce = signed.transaction.nonce
         if nonces and nonce <= nonces[-1] and nonce in nonces:
@@ -269,20 +285,29 @@ class RunIndex:
 
     def get_proposed(self, address: Address, at_us: TimeUs) -> list[BlockRecord]:
         """Return the blocks that an account has proposed by the given time, in order of publication."""
-        return [record for record, _ in self._proposed.get(address, ()) if record.published_us <= at_us]
+        rewards = self.credits.get(address, {}).get("block reward", ())
+        return [credit.block for credit in rewards if credit.block.published_us <= at_us]
 
     def is_used(self, address: Address, at_us: TimeUs) -> bool:
         """Return whether an address had sent, received or proposed anything by the given time, on any branch."""
         firsts = [self._blocks[block] for block, _ in self.unnamed.get(address, [])[:1]]
-        firsts += self.rewarded.get(address, [])[:1]
+        firsts += (credited[0].block for credited in self.credits.get(address, {}).values())
         return bool(self.get_payments(address, at_us)) or any(block.published_us <= at_us for block in firsts)
 
     def get_earnings(self, address: Address, head: BlockRecord) -> tuple[int, int]:
-        """Return the number of an account's blocks on the branch of ``head``, and their total reward in units."""
+        """Return the number of an account's blocks on the branch of ``head``, and what all its blocks earn there."""
+        credited = self.credits.get(address, {})
+        return self._add_up([*credited.get("block reward", ()), *credited.get("uncle reward", ())], head)
+
+    def get_node_earnings(self, node: int, head: BlockRecord) -> tuple[int, int]:
+        """Return the same for the blocks that a node has made, whoever they paid."""
+        return self._add_up(self._node_credits.get(node, []), head)
+
+    def _add_up(self, credited: list[Credit], head: BlockRecord) -> tuple[int, int]:
         branch = self.get_branch(head)
-        lower = (entry for entry in self._proposed.get(address, ()) if entry[0].height <= head.height)
-        paid = [units for record, units in lower if branch[record.height] is record]
-        return len(paid), sum(paid)
+        lower = (credit for credit in credited if credit.block.height <= head.height)
+        paid = [credit for credit in lower if branch[credit.block.height] is credit.block]
+        return sum(credit.earner is credit.block for credit in paid), sum(credit.amount for credit in paid)
 
 
 def follow_branch(branch: list[BlockRecord], head: BlockRecord) -> list[BlockRecord]:

@@ -12,13 +12,15 @@ from app.run.cache import per_world
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.evm.message import Log
 from chain.crypto.keccak import compute_keccak
-from chain.ledger.actions import Transfer
+from chain.ledger.actions import Action, Call, Transfer
 from chain.ledger.block_run import runs_code
 from chain.ledger.transaction import SignedTransaction
 from chain.simulation.world import World
 from chain.units import Address, Hash
 
 TRANSFER: Final = compute_keccak(b"Transfer(address,address,uint256)")
+TRANSFER_CALL: Final = compute_keccak(b"transfer(address,uint256)")[:4] + bytes(12)
+"""The data of such a call, up to the recipient's address."""
 _MOVING_CALLS: Final = ("MESSAGE", "CALL", "CREATE", "CREATE2")
 """The others run another contract's code on the caller's account, or can't pay."""
 
@@ -46,6 +48,15 @@ def read_token_movement(log: Log) -> AssetMovement | None:
     if len(log.topics) > 3:
         return AssetMovement(source, target, 1, log.address, item=int.from_bytes(log.topics[3]))
     return AssetMovement(source, target, int.from_bytes(log.data[:32]), log.address)
+
+
+def read_transfer(action: Action) -> Transfer | None:
+    """Return recipient and units if an action is exactly a call of a token's ``transfer``."""
+    if not isinstance(action, Call) or action.value or len(action.data) != 68:
+        return None
+    if not action.data.startswith(TRANSFER_CALL):
+        return None
+    return Transfer(Address(action.data[16:36]), int.from_bytes(action.data[36:]))
 
 
 def has_run_code(world: World, block: Hash, signed: SignedTransaction) -> bool:

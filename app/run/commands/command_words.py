@@ -11,6 +11,7 @@ import msgspec
 
 from app.base.formatting import format_coins, format_hashes, format_span, join_names, plural, to_sentence
 from app.run.address_holders import Holders
+from app.run.blocks.movements import read_transfer
 from app.run.commands.command_sentences import ENDINGS, choose_sentences
 from app.run.faults.fault_words import NameNode, describe_fault, is_link, list_locations, name_location, name_nodes
 from app.run.payments.action_words import describe_action
@@ -65,11 +66,14 @@ def describe_command(world: World, command: c.Command, who: str = NOBODY) -> str
     return to_sentence((sentences.done if who else sentences.happened).format_map(values | {"who": who}))
 
 
-def name_command(world: World, command: c.Command, name: NameNode | None = None) -> str:
+def name_command(world: World, command: c.Command, name: NameNode | None = None, holders: Holders | None = None) -> str:
     """Return a command as a button says it: ``Switch off n03``. ``name`` replaces the names of nodes."""
     if isinstance(command, c.SubmitTransaction):
         action = decode_transaction(command.transaction).transaction.action
-        phrase = describe_action(action, Holders(world))
+        holders = holders or Holders(world)
+        if transfer := read_transfer(action):
+            return f"Pay {holders.describe(transfer.recipient)} tokens"
+        phrase = describe_action(action, holders)
         coins = format_coins(action.amount, world.setup.ledger) if action.get_payments() else ""
         return f"{phrase.verb.capitalize()} {phrase.object} {coins}".rstrip()
     if isinstance(command, c.Heal) and command.fault:
@@ -90,7 +94,7 @@ def find_transaction(world: World, index: int, at_us: TimeUs) -> TransactionView
 
 
 def _is_class(session: Session) -> bool:
-    return bool(session.simulation.world.tables.owners or session.notes)
+    return bool(session.simulation.world.tables.owners or session.tag.class_id)
 
 
 def _is_given_here(session: Session, index: int) -> bool:

@@ -1,9 +1,9 @@
 """Approvals of tokens (ERC-20) and of items in collections (ERC-721): describe them, list them and revoke them."""
 
 from app.run.blocks.index import get_including_block, get_index
-from app.run.contracts.tokens import TokenReader, encode_call
 from app.run.payments.effects import Permission
 from app.run.payments.token_approvals import NOBODY, Approval, read_approval
+from app.run.payments.tokens import TokenReader, encode_call
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Call
 from chain.simulation.world import World

@@ -16,9 +16,9 @@ from app.run.contracts.debugger import Debugger
 from app.run.contracts.failures import describe_failure, explain_failure, explain_refusal
 from app.run.contracts.notation import adapt_holders, counts_coins
 from app.run.contracts.times import postpone
-from app.run.contracts.tokens import get_token, read_token
 from app.run.contracts.values import format_value
 from app.run.payments.signing import SPARE_PERCENT, open_state
+from app.run.payments.tokens import get_token, read_token
 from chain.contracts.abi import SELECTOR_BYTES, Abi, Function, Parameter, encode_arguments
 from chain.contracts.abi_types import Elementary
 from chain.contracts.artifact import Artifact

@@ -25,8 +25,8 @@ from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.factories import FactoryWatch
 from app.run.contracts.notation import adapt_holders
 from app.run.contracts.own_contracts import read_own
-from app.run.contracts.tokens import get_token
 from app.run.contracts.values import format_value, write_value
+from app.run.payments.tokens import get_token
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import SELECTOR_BYTES, Abi
 from chain.contracts.abi_types import AbiType

@@ -10,13 +10,13 @@ from typing import Final
 from app.base.formatting import format_amount
 from app.base.text import clean
 from app.run.address_holders import Holders
-from app.run.blocks.movements import read_token_movement
+from app.run.blocks.movements import read_token_movement, read_transfer
 from app.run.contracts.approvals import describe_approval
 from app.run.contracts.failures import describe_failure
-from app.run.contracts.tokens import Token, TokenReader
 from app.run.payments.effects import Effects, Flow
 from app.run.payments.signing_warnings import Preview, find_acquaintances, find_warnings
 from app.run.payments.token_approvals import NOBODY, read_approval
+from app.run.payments.tokens import Token, TokenReader
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.contracts.evm.host import Host
@@ -106,14 +106,16 @@ def compute_effects(
     approvals = filter(None, (read_approval(log, sender) for log in result.logs))
     permissions = [describe_approval(approval, after) for approval in approvals]
     flows = sorted((*paid, *coins, *tokens), key=lambda flow: not flow.is_outgoing)
-    is_answered = bool(result.logs) or any(not flow.is_outgoing for flow in flows)
+    has_news = bool(result.logs) and read_transfer(action) is None  # a token logs every transfer
+    is_answered = has_news or any(not flow.is_outgoing for flow in flows)
     return Effects(tuple(flows), tuple(permissions), keepers=() if is_answered else keepers, gas_used=result.gas_used)
 
 
 def _find_paid_contracts(world: World, head: BlockRecord, action: Action) -> tuple[Address, ...]:
-    """Return the recipients of plain payments that have code, and no key as an account that delegates has."""
+    """Return the recipients of coins or tokens that have code, and no key as an account that delegates has."""
     state = world.ledger.state(head.hash)
-    codes = {payment.recipient: state.get_code(payment.recipient) for payment in action.get_payments()}
+    payments = filter(None, (*action.get_payments(), read_transfer(action)))
+    codes = {payment.recipient: state.get_code(payment.recipient) for payment in payments}
     return tuple(address for address, code in codes.items() if code and get_delegate(code) is None)
 
 

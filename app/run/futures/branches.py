@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 from app.base.formatting import format_clock, format_coins
 from app.run.blocks.known_chain import KnownChain
 from app.run.commands.command_words import describe_recorded
+from app.run.names import name_run
 from app.run.session import Session
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.joining import Joining
@@ -31,7 +32,7 @@ class Divergence(NamedTuple):
 
     time_us: TimeUs
     reason: str
-    """The command that made the difference, or empty."""
+    """The commands that made the difference, each with the name of its run. May be empty."""
 
 
 def find_parting(one: Session, other: Session) -> Divergence:
@@ -39,8 +40,8 @@ def find_parting(one: Session, other: Session) -> Divergence:
     histories = [session.simulation.history for session in (one, other)]
     index = _count_shared_events(*(bytes(history.short_digests) for history in histories))
     if reasons := list(_find_reasons((one, other), index)):
-        time_us, reason = min(reasons)
-        return Divergence(TimeUs(time_us), reason)
+        first_us = min(time_us for time_us, _ in reasons)
+        return Divergence(TimeUs(first_us), " ".join(reason for time_us, reason in reasons if time_us == first_us))
     next_us = [history.records[index].time_us for history in histories if index < len(history.records)]
     return Divergence(min(next_us, default=min(one.now_us, other.now_us)), "")
 
@@ -61,7 +62,10 @@ def _find_reasons(sessions: Iterable[Session], start: int) -> Iterator[tuple[int
         records = session.simulation.history.records
         found = next((index for index in range(start, len(records)) if records[index].kind == "command"), None)
         if found is not None:
-            yield records[found].time_us, describe_recorded(session, found, session.now_us)
+            yield (
+                records[found].time_us,
+                f"In “{name_run(session)}”: {describe_recorded(session, found, session.now_us)}",
+            )
 
 
 def compare(futures: tuple[Session, Session], accounts: Iterable[tuple[str, Address]]) -> list[tuple[str, ...]]:

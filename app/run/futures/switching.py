@@ -20,7 +20,6 @@ from msgspec.structs import replace
 
 from app.base.formatting import format_coins, format_span, plural, to_sentence
 from app.run.blocks.index import get_index
-from app.run.blocks.known_chain import KnownChain
 from app.run.commands.command_words import name_command
 from app.run.new_run import describe_adaptation, set_protocol, warn_of_memory
 from app.run.payments.income import list_income
@@ -145,7 +144,7 @@ class ProtocolSwitch:
         """Send an account in advance what it mines in the original, so that its payments don't depend on luck."""
         self._payees.add(address)
         world = self.original.world
-        income = list_income(KnownChain(world, world.now_us, _find_online(world)), address)
+        income = list_income(TransactionViews(world, world.now_us, NodeId(_find_online(world))), address)
         amount = sum(row.amount for row in income if row.is_paid and row.source in ("block reward", "uncle reward"))
         if not self._mining_refusal:
             records = get_index(world).get_payments(address, world.now_us)

@@ -1,13 +1,14 @@
 """What blocks do to a balance apart from the account's payments. The two together add up to the balance."""
 
 from bisect import bisect_right
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Sequence
 from typing import Final, Literal, NamedTuple
 
+from app.run.blocks.credits import Credit
+from app.run.blocks.earnings import RewardStatus, find_reward_status
 from app.run.blocks.index import get_index
 from app.run.blocks.known_chain import KnownChain
-from app.run.cache import per_world
+from app.run.payments.transaction_view import TransactionViews
 from app.run.protocols.presentation import get_presentation
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.joining import is_voted
@@ -20,24 +21,20 @@ IncomeState = Literal["final", "confirmed", "undecided", "lost"]
 _FOLDED: Final[tuple[Source, ...]] = ("block reward", "uncle reward", "reward")
 
 
-class Credit(NamedTuple):
-    """What one block adds to a balance, in units. A set balance may also take coins away."""
-
-    block: BlockRecord
-    amount: int
-    subsidy: int = 0
-    fees: int = 0
-    """The rest of a block reward, after subsidy and fees, is for naming uncles."""
-
-
 class Income(NamedTuple):
-    """A row of a history: one credit, or many rewards with the same source and state."""
+    """A row of a history: one credit, or many rewards with the same source, state and alternative."""
 
-    known: KnownChain
+    views: TransactionViews
     source: Source
     state: IncomeState
     credits: Sequence[Credit]
     """Oldest first."""
+    instead: RewardStatus | None
+    """If these credits are not paid: what the blocks that they reward get otherwise."""
+
+    @property
+    def known(self) -> KnownChain:
+        return self.views.known
 
     @property
     def block(self) -> BlockRecord:
@@ -59,11 +56,10 @@ class Income(NamedTuple):
 
     @property
     def one_sided_count(self) -> int:
-        """How many of the credits the observer counts, although the main chain doesn't have them."""
+        """How many of the credits the observer counts, although the rest of the network doesn't share them."""
         if not self.is_paid:
             return 0
-        network = KnownChain(self.known.world, self.known.at_us)
-        shared = bisect_right(self.credits, False, key=lambda credit: not network.is_on_chain(credit.block))
+        shared = bisect_right(self.credits, False, key=lambda credit: self.views.find_side(credit.block) is not None)
         return len(self.credits) - shared
 
     @property
@@ -71,80 +67,57 @@ class Income(NamedTuple):
         return self.known.count_confirmations(self.block)
 
     @property
-    def key(self) -> tuple[str, str | int]:
+    def key(self) -> tuple[object, ...]:
         """What stays the same while more rewards are folded into the row."""
-        return self.source, self.state if self.source in _FOLDED else self.block.index
+        return (self.source, self.state, self.instead) if self.source in _FOLDED else (self.source, self.block.index)
 
     def unfold(self) -> list["Income"]:
         """Return a row for each credit, newest first."""
         return [self._replace(credits=(credit,)) for credit in reversed(self.credits)]
 
 
-def list_income(known: KnownChain, address: Address) -> list[Income]:
+def list_income(views: TransactionViews, address: Address) -> list[Income]:
     """Return an account's income as an observer knows it, newest first, with the rewards folded."""
     rows = []
-    for source, credited in _get_credits(known.world, address).items():
-        for state, alike in _group_by_state(known, credited).items():
+    for source, credited in _get_credits(views.world, address).items():
+        for (state, instead), alike in _group_by_state(views.known, credited).items():
             if alike:
-                income = Income(known, source, state, alike)
+                income = Income(views, source, state, alike, instead)
                 rows += [income] if source in _FOLDED else income.unfold()
     return sorted(rows, key=lambda income: -income.block.index)
 
 
-def _group_by_state(known: KnownChain, credited: list[Credit]) -> dict[IncomeState, list[Credit]]:
+def _group_by_state(
+    known: KnownChain, credited: list[Credit]
+) -> dict[tuple[IncomeState, RewardStatus | None], list[Credit]]:
     branch = get_index(known.world).get_branch(known.head)
     height = known.head.height
     has_forks = not is_voted(known.world)  # a mere proposal has paid nobody
     paid = []
-    groups: dict[IncomeState, list[Credit]] = {"undecided": [], "lost": []}
+    unpaid: dict[tuple[IncomeState, RewardStatus | None], list[Credit]] = {}
     for credit in credited:
         block = credit.block
+        if not credit.amount:
+            continue
         if block.height <= height and branch[block.height] is block:  # inline, as a miner has thousands in each frame
             paid.append(credit)
         elif has_forks and known.knows(block):
-            groups["lost" if known.get_status(block) == "lost" else "undecided"].append(credit)
+            state: IncomeState = "lost" if known.get_status(block) == "lost" else "undecided"
+            instead = "unpaid" if credit.earner is None else find_reward_status(known, credit.earner)
+            unpaid.setdefault((state, instead), []).append(credit)
     final = bisect_right(paid, False, key=lambda credit: known.get_status(credit.block) != "final")
-    return {"final": paid[:final], "confirmed": paid[final:], **groups}
-
-
-@dataclass
-class _Rewards:
-    """The rewards of an account on all branches, as far as they have been read."""
-
-    blocks_read: int = 0
-    by_source: dict[Source, list[Credit]] = field(default_factory=dict)
-
-
-_rewards = per_world(dict[Address, _Rewards])
+    return {("final", None): paid[:final], ("confirmed", None): paid[final:], **unpaid}
 
 
 def _get_credits(world: World, address: Address) -> dict[Source, list[Credit]]:
     """Return an account's credits on all branches and at all times, in the order of their blocks."""
-    rewards = _rewards(world).setdefault(address, _Rewards())
-    for block in get_index(world).rewarded.get(address, [])[rewards.blocks_read :]:
-        for source, credit in _iter_rewards(world, block, address):
-            if credit.amount:
-                rewards.by_source.setdefault(source, []).append(credit)
-        rewards.blocks_read += 1
+    credited = get_index(world).credits.get(address, {})
     adjustments = world.ledger.get_adjustments(address)
-    adjusted = (Credit(world.tree[block], change) for block, change in adjustments.items() if change)
-    allocation = world.setup.allocations.get(address)
+    adjusted = (Credit(world.tree[block], change) for block, change in adjustments.items())
     return {
-        **rewards.by_source,
+        "block reward": credited.get("block reward", []),
+        "uncle reward": credited.get("uncle reward", []),
+        get_presentation(world).payout: credited.get("payout", []),
         "set balance": sorted(adjusted, key=lambda credit: credit.block.index),
-        "genesis": [Credit(world.tree.records[0], allocation)] if allocation else [],
+        "genesis": [Credit(world.tree.records[0], world.setup.allocations.get(address, 0))],
     }
-
-
-def _iter_rewards(world: World, block: BlockRecord, address: Address) -> Iterator[tuple[Source, Credit]]:
-    execution = world.ledger.execution(block.hash)
-    source = get_presentation(world).payout
-    rewards = execution.rewards
-    for_uncles = 0
-    if source == "uncle reward":  # each is followed by the proposer's reward for naming the uncle
-        for_uncles = sum(reward.amount for reward in rewards[1::2])
-        rewards = rewards[::2]
-    if block.block.header.proposer == address:
-        amount = execution.subsidy + execution.tips + for_uncles
-        yield "block reward", Credit(block, amount, execution.subsidy, execution.tips)
-    yield from ((source, Credit(block, reward.amount)) for reward in rewards if reward.address == address)

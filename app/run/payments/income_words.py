@@ -4,10 +4,12 @@ from typing import Final
 
 from app.base.formatting import format_amount, format_clock, format_coins, plural
 from app.base.models import Explanation, Tone
+from app.run.blocks.earnings import describe_earning, find_earning
 from app.run.payments.income import Income, IncomeState, Source
 from app.run.payments.payment import format_signed
 from app.run.payments.transaction_words import STATE_MARKS
 from app.run.protocols.finality import get_promise
+from chain.consensus.block_tree import BlockRecord
 
 INCOME_MARKS: Final[dict[IncomeState, tuple[str, Tone]]] = {
     "final": STATE_MARKS["final"],
@@ -40,12 +42,37 @@ def name_income(income: Income) -> str:
 def describe_income(income: Income, decimals: int | None = None) -> str:
     """Return a row's note: ``subsidy 5 + fees 0.02``, or why it is not paid."""
     if not income.is_paid:
-        blocks = f"block {income.block.height}" if len(income.credits) == 1 else "blocks"
-        return f"not paid · {blocks} {'lost a fork' if income.state == 'lost' else 'off the chain'}"
+        return _describe_unpaid(income, decimals)
+    if income.source == "uncle reward" and len(income.credits) == 1:
+        return f"for uncle {_get_earner(income).height}"
     if income.source != "block reward":
         return _NOTES[income.source]
     ledger = income.known.world.setup.ledger
     return " + ".join(f"{name} {format_amount(units, ledger, decimals)}" for name, units in _list_parts(income))
+
+
+def _get_earner(income: Income) -> BlockRecord:
+    return income.credits[-1].earner or income.block
+
+
+def _describe_unpaid(income: Income, decimals: int | None) -> str:
+    """Return what was paid instead, if anything, and then the cause. A narrow row has room only for the first."""
+    is_single = len(income.credits) == 1
+    blocks = f"block {income.block.height}" if is_single else "blocks"
+    if income.source == "uncle reward":
+        blocks = f"a block that named {_get_earner(income).height}" if is_single else "blocks that named uncles"
+    cause = f"{blocks} {'lost a fork' if income.state == 'lost' else 'off the chain'}"
+    if income.instead == "unpaid":
+        return f"not paid · {cause}"
+    if income.instead == "possible uncle":
+        return f"may be paid as {'an uncle' if is_single else 'uncles'} · {cause}"
+    earners = {credit.earner for credit in income.credits if credit.earner is not None}
+    earnings = [earning for earner in earners if (earning := find_earning(income.known, earner))]
+    coins = format_amount(sum(earning.amount for earning in earnings), income.known.world.setup.ledger, decimals)
+    if len(earnings) > 1:
+        return f"paid {coins} {'as uncles' if income.instead == 'uncle' else 'on the chain'} · {cause}"
+    role = " as an uncle" if income.instead == "uncle" else ""
+    return f"paid {coins}{role} in block {earnings[0].block.height} · {cause}"
 
 
 def _list_parts(income: Income) -> list[tuple[str, int]]:
@@ -67,14 +94,26 @@ def describe_outcome(income: Income) -> str:
     if income.is_paid:
         promise = get_promise(known.world)
         describe = promise.describe_final if income.state == "final" else promise.describe_progress
-        risk = " The main chain doesn't have it, so this reward may still be lost." if income.one_sided_count else ""
-        return f"{name} is on {chain}: {describe(income.confirmations)}.{risk}"
+        return f"{name} is on {chain}: {describe(income.confirmations)}. {_describe_risk(income)}".rstrip()
     times = [format_clock(turn.time_us) for turn in known.list_turns(block)]
     stays = " and ".join(f"from {joined} to {left}" for joined, left in zip(times[::2], times[1::2], strict=True))
     past = f"was on {chain} {stays}, when a rival branch replaced it" if stays else f"has never been on {chain}"
-    if income.state == "lost":
-        return f"{name} {past}. It has lost the fork, and only blocks on the chain pay."
-    return f"{name} {past}. The fork isn't decided yet, and the block pays only if its branch wins."
+    fork = "It has lost the fork." if income.state == "lost" else "Its fork isn't decided yet."
+    earner = income.credits[-1].earner
+    if earner is None:
+        return f"{name} {past}. {fork} Only blocks on the chain pay."
+    if earner is not block:
+        fork += f" Its uncle was block {earner.height}, whose reward depends on the branch that wins."
+    return f"{name} {past}. {fork} {describe_earning(known, earner, 'It' if earner is block else 'That block')}"
+
+
+def _describe_risk(income: Income) -> str:
+    side = income.views.find_side(income.block)
+    if side is None:
+        return ""
+    lack = "Nodes beyond the split don't have it" if side == "split" else "The main chain doesn't have it"
+    is_for_good = side == "split" and income.state == "final" and not get_promise(income.known.world).depth
+    return f"{lack}." if is_for_good else f"{lack}, so this reward may still be lost."
 
 
 def explain_income(income: Income) -> Explanation:

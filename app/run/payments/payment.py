@@ -1,7 +1,7 @@
 """A transaction from the side of one account, for every list of an account's payments."""
 
 from collections.abc import Iterator
-from typing import Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from app.base.formatting import format_amount
 from app.run.payments.transaction_view import State, TransactionView
@@ -10,8 +10,23 @@ from chain.ledger.block_run import runs_code
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN, Address, Hash, TimeUs
 
+if TYPE_CHECKING:
+    from app.run.payments.tokens import Token
+
 FAUCET_AMOUNT: Final = 100 * COIN
 """In 10⁻⁹ coins."""
+
+
+class TokenAmount(NamedTuple):
+    """The tokens of a payment."""
+
+    token: "Token"
+    units: int
+    is_declined: bool = False
+    """Whether the token has answered ``false`` and moved nothing, which ERC-20 allows instead of failing."""
+
+    def __str__(self) -> str:
+        return self.token.write(self.units)
 
 
 class Payment(NamedTuple):
@@ -30,8 +45,8 @@ class Payment(NamedTuple):
     memo: str
     part: int = 0
     """Position among the account's payments in the same transaction."""
-    tokens: str = ""
-    """For a transfer that a token has logged: what moved, such as ``10 GOLD``. Its amount and fee are then 0."""
+    tokens: TokenAmount | None = None
+    """What it pays instead of coins. Its amount is then 0."""
 
     @property
     def id(self) -> Hash:
@@ -48,7 +63,18 @@ class Payment(NamedTuple):
 
     @property
     def state(self) -> State:
-        return self.view.state
+        return "failed" if self.is_declined else self.view.state
+
+    @property
+    def is_declined(self) -> bool:
+        return self.tokens is not None and self.tokens.is_declined
+
+    @property
+    def signed_tokens(self) -> int:
+        """Its effect on the balance of its token if it succeeds, in units."""
+        if self.tokens is None or self.is_own:
+            return 0
+        return -self.tokens.units if self.is_outgoing else self.tokens.units
 
     @property
     def time_us(self) -> TimeUs:
@@ -128,10 +154,11 @@ def iter_parts(payment: Payment, address: Address) -> Iterator[Payment]:
 
 def format_change(payment: Payment, ledger: LedgerParameters, decimals: int | None = None) -> str:
     """Return a payment's signed effect on the account's balance."""
+    if payment.tokens:
+        sign = "−" if payment.is_outgoing else "+"
+        return str(payment.tokens) if payment.is_own else f"{sign}{payment.tokens}"
     if payment.is_own or payment.view.has_failed:
         return format_amount(0, ledger)
-    if payment.tokens:
-        return f"{'−' if payment.is_outgoing else '+'}{payment.tokens}"
     return format_signed(payment.signed_amount, ledger, decimals)
 
 

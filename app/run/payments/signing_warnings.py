@@ -9,6 +9,7 @@ from typing import Final, Literal, NamedTuple, Protocol
 
 from app.run.address_holders import Holder
 from app.run.blocks.index import get_index
+from app.run.blocks.movements import TRANSFER_CALL
 from app.run.lookalikes import are_lookalikes, mark_difference
 from app.run.payments.effects import Effects
 from app.run.payments.token_approvals import NOBODY
@@ -19,7 +20,6 @@ from chain.units import Address, TimeUs
 
 WarningKind = Literal["failure", "loss", "look-alike", "unlimited-approval", "first-payment", "outage"]
 IRREVERSIBLE: Final = "Once it is final, in practice only the recipient can send it back."
-_TOKEN_TRANSFER: Final = bytes.fromhex("a9059cbb") + bytes(12)
 """How the data of ``transfer(address,uint256)`` begins; the receiver follows."""
 _TOKEN_APPROVAL: Final = bytes.fromhex("095ea7b3") + bytes(12)
 
@@ -78,7 +78,7 @@ def find_acquaintances(world: World, accounts: Collection[Address], at_us: TimeU
                 known.payers.add(signed.sender)
             elif not views.get(record).is_void:
                 known.paid.update(payment.recipient for payment in action.get_payments())
-                known.paid.update(_read_address_argument(action, _TOKEN_TRANSFER))
+                known.paid.update(_read_address_argument(action, TRANSFER_CALL))
                 known.approved.update(_read_address_argument(action, _TOKEN_APPROVAL))
                 if isinstance(action, Call):
                     known.paid.add(action.contract)
@@ -87,7 +87,7 @@ def find_acquaintances(world: World, accounts: Collection[Address], at_us: TimeU
 
 def find_party(action: Action) -> Address | None:
     """Return whom an action is about: the payee of coins or tokens, the spender of an approval, or the contract."""
-    named = (*_read_address_argument(action, _TOKEN_TRANSFER), *_read_address_argument(action, _TOKEN_APPROVAL))
+    named = (*_read_address_argument(action, TRANSFER_CALL), *_read_address_argument(action, _TOKEN_APPROVAL))
     return next(iter(named), action.recipient)
 
 
@@ -108,7 +108,7 @@ def find_warnings(
 ) -> tuple[SigningWarning, ...]:
     """Return the warnings about an action of one of the user's ``own`` accounts, the gravest first."""
     payees = [payment.recipient for payment in action.get_payments()]
-    payees += _read_address_argument(action, _TOKEN_TRANSFER)
+    payees += _read_address_argument(action, TRANSFER_CALL)
     granted = [permission for permission in effects.permissions if not permission.is_revoked]
     parties = [
         *payees,
@@ -116,7 +116,7 @@ def find_warnings(
         *(permission.spender for permission in granted),
     ]
     warnings = [SigningWarning("failure", f"{effects.failure} It would still cost the fee.")] if effects.failure else []
-    dead_ends = _describe_dead_ends(payees, effects, holders)
+    dead_ends = _describe_dead_ends(payees, effects, holders, "coins" if action.get_payments() else "tokens")
     warnings += [SigningWarning("loss", text) for text in dead_ends.values()]
     warnings += _iter_lookalikes([party for party in dict.fromkeys(parties) if party not in own], known, own, holders)
     for permission in granted:
@@ -133,11 +133,13 @@ def find_warnings(
     return tuple(warnings)
 
 
-def _describe_dead_ends(payees: list[Address], effects: Effects, holders: AddressNames) -> dict[Address, str]:
+def _describe_dead_ends(
+    payees: list[Address], effects: Effects, holders: AddressNames, asset: str
+) -> dict[Address, str]:
     """Return a sentence for each recipient from which nothing may ever come back."""
     texts = {
         contract: f"{holders.describe(contract)} is a contract. It gives you nothing for a plain payment, and the "
-        "coins may be stuck there for good. Call one of its functions instead."
+        f"{asset} may be stuck there for good. Call one of its functions instead."
         for contract in effects.keepers
     }
     if NOBODY in payees and not effects.failure:

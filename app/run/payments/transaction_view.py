@@ -226,12 +226,7 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     @cached_property
     def side(self) -> SideStanding | None:
         """How the observing node stands, if its chain has it in a block that the rest of the network doesn't share."""
-        observer = self.observer
-        if self.block is None or observer.node is None:
-            return None
-        if self.block.height > observer.shared_height:
-            return "behind" if observer.head.weight < observer.see_from(None).head.weight else "forked"
-        return "split" if (self.block.known_us[observer.unreachable] > observer.at_us).any() else None
+        return None if self.block is None else self.observer.find_side(self.block)
 
     # What it cost and moved ------------------------------------------------------------------------------------------
 
@@ -383,6 +378,14 @@ class TransactionViews:
         if access.is_public:
             return apart
         return np.extract([access.is_allowed(Right.READ, node, self.at_us) for node in apart.tolist()], apart)
+
+    def find_side(self, block: BlockRecord) -> SideStanding | None:
+        """Return how the observing node stands, if the rest of the network doesn't share a block of its chain."""
+        if self.node is None:
+            return None
+        if block.height > self.shared_height:
+            return "behind" if self.head.weight < self.see_from(None).head.weight else "forked"
+        return "split" if (block.known_us[self.unreachable] > self.at_us).any() else None
 
     def get(self, submission: Submission) -> TransactionView:
         """Return the view of a transaction that was submitted by now."""

@@ -17,8 +17,10 @@ from app.base.text import clean
 from app.run import reasons
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_letter, name_block
+from app.run.blocks.movements import read_transfer
 from app.run.faults.side_words import describe_turnout, name_holders, name_needed, name_present
 from app.run.payments.action_words import describe_action
+from app.run.payments.payment import Payment
 from app.run.payments.transaction_view import SideStanding, State, TransactionView, TransactionViews
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
@@ -27,6 +29,7 @@ from chain.simulation.world import World
 from chain.units import SECOND, Hash
 
 YOU: Final = "You"
+DECLINED: Final = "The token answered “false” and moved nothing, so only the fee was paid."
 STATE_MARKS: Final[dict[State, tuple[str, Tone]]] = {
     "final": ("✔", "final"),
     "confirmed": ("✓", "good"),
@@ -63,6 +66,25 @@ _OUTCOMES: Final = {
 }
 
 
+def find_token_payment(view: TransactionView) -> Payment | None:
+    """Return a transaction as its sender's payment of tokens, if it is one."""
+    if read_transfer(view.action) is None:
+        return None
+    from app.run.payments.token_payments import find_signed_payment  # slow import
+
+    return find_signed_payment(view, view.sender)
+
+
+def has_no_effect(view: TransactionView) -> bool:
+    """Return whether a block has a transaction, but its code has reverted, or its token has declined it."""
+    return view.has_failed or _is_declined(view)
+
+
+def _is_declined(view: TransactionView) -> bool:
+    payment = find_token_payment(view)
+    return payment is not None and payment.is_declined
+
+
 def describe_deed(view: TransactionView, holders: Holders, who: str = "", function: str = "") -> str:
     """Return what a transaction did, from its sender's side, without a full stop: ``You paid Omar 5 CR``.
 
@@ -72,6 +94,9 @@ def describe_deed(view: TransactionView, holders: Holders, who: str = "", functi
     action = view.action
     phrase = describe_action(action, holders)
     whom = phrase.object
+    kind = _classify(view)
+    state = view.state
+    coins = format_coins(action.amount, holders.ledger)
     if cancelled := name_cancelled(view, holders):
         whom = cancelled
     elif isinstance(action, Batch):
@@ -79,19 +104,24 @@ def describe_deed(view: TransactionView, holders: Holders, who: str = "", functi
         whom = holders.describe(recipients[0]) if len(recipients) == 1 else plural(len(recipients), "recipient")
     elif isinstance(action, Call) and function:
         whom = clean(function, 80)
+    elif payment := find_token_payment(view):
+        whom = holders.describe(payment.other)
+        kind = "own payment" if payment.is_own else "payment"
+        state = payment.state
+        coins = str(payment.tokens)
     values = {
         "who": who,
         "whose": "Your" if who == YOU else f"{who}'s",
         "whom": whom,
         "verb": phrase.verb,
-        "coins": format_coins(action.amount, holders.ledger),
+        "coins": coins,
     }
-    done, deed = (template.format(**values) for template in _DEEDS[_classify(view)])
+    done, deed = (template.format(**values) for template in _DEEDS[kind])
     if view.is_waiting and view.is_undone:
         return f"{deed} is undone, and waits again"
     if view.is_waiting and (view.undecided_block or view.block_elsewhere):
         return f"{deed} is not confirmed yet"
-    return _OUTCOMES[view.state].format(deed=deed) if view.state in _OUTCOMES else done
+    return _OUTCOMES[state].format(deed=deed) if state in _OUTCOMES else done
 
 
 def name_cancelled(view: TransactionView, holders: Holders) -> str:
@@ -99,6 +129,7 @@ def name_cancelled(view: TransactionView, holders: Holders) -> str:
     if view.cancelled is None:
         return ""
     action = view.cancelled.signed.transaction.action
+    action = read_transfer(action) or action
     return f"the payment to {holders.describe(action.recipient)}" if isinstance(action, Transfer) else "a transaction"
 
 
@@ -220,7 +251,7 @@ def describe_why(view: TransactionView) -> str:
     world = view.observer.world
     reason = describe_reason(view.reason, world)
     if view.block is not None:
-        return reason
+        return DECLINED if _is_declined(view) else reason
     if view.at_node.block is not None:
         inclusion = name_inclusion(view.at_node, is_yours=False)
         return f"It is in block #{inclusion}. {describe_reason(view.trouble, world)}".strip()

@@ -53,7 +53,6 @@ def draw(board: Board) -> None:
 PRESENTATION = Presentation(
     title="GHOST",
     short="GHOST",
-    payout="uncle reward",
     brief="fast mining · final by depth",
     rank=8,
     wording=Wording(made="mined", turn=("next block",)),

@@ -159,8 +159,8 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     for the protocol's kind of finality."""
     wording: Wording = Wording()
     """Its terms when a payment is followed. ``turn`` and ``progress`` are labels of its board."""
-    payout: Literal["uncle reward", "withdrawal", "reward"] = "reward"
-    """What a history calls the coins that its blocks pay besides subsidy and fees."""
+    payout: Literal["withdrawal", "reward"] = "reward"
+    """What a history calls the coins that its blocks pay besides the rewards for blocks."""
     role: str = "validator"
     """Name for a node with a validator key."""
     producer: str = ""

@@ -1,7 +1,7 @@
-"""Finds and deletes every file that holds a run of one class: saves, backups, journals, and what crashes have left.
+"""Finds and deletes every file of one class: saves, backups, journals, its record, and what crashes have left.
 
 Files are searched as bytes instead of being parsed, because names are still readable in a damaged one. Most have the
-class's id. Branches, the saves of early releases and files that are cut off have none, and are known by their people.
+class's id. Some saves of earlier releases and files that are cut off have none, and are known by their people.
 """
 
 import re
@@ -14,21 +14,28 @@ from typing import Final, NamedTuple
 import msgspec
 
 from app.base.storage.atomic import explain_errors
-from app.base.storage.database import delete_database, get_lock_path
+from app.base.storage.database import backup_of, get_lock_path
+from app.base.storage.errors import StorageError
 from app.base.storage.file_names import list_files
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import SUFFIX, SaveDocument, Saves, is_left
+from app.run.classes.migration import find_class_of
+from app.run.classes.record import read_records
+from app.run.destroying import erase_file
 from app.run.saves.erasing import erase_snapshots
 from app.run.saves.journal import SUFFIX as JOURNAL
 from app.run.saves.journal import delete_unless_open
-from app.run.tag import LESSON
+from app.run.saves.states import list_states
+from app.run.tag import LESSON, NOTES
 
 _OWN_FILE: Final = re.compile(r".+\.(json(\.bak|\.(damaged|unreadable)-.+|\..+\.tmp)*|journal)")
-_ID: Final = re.compile(rb'\\"id\\": ?\\"([0-9a-f]{8})\\", ?\\"opened_s')
-"""As ``Classroom.build_notes`` writes it. No student's name is long enough to imitate this."""
+_ID: Final = re.compile(rb'"(?:class_id\\": ?\\"|id\\?": ?\\?"(?=.{8}\\?", ?\\?"opened_s))([0-9a-f]{8})')
+"""In a run's tag, in its notes, or in a record. A text of a student's would have other backslashes in these places."""
+_RECORD_NAME: Final = re.compile(r"^\.?([0-9a-f]{8})\.class\b")
 _ORIGIN: Final = re.compile(rb'"(?:seed|chain_id)": ?(\d+)')
 _ADDRESS: Final = re.compile(rb'"take-node".{0,500}?"address": ?"([A-Za-z0-9+/]{27}=)"', re.DOTALL)
 _LESSON: Final = re.compile(rb'"name": ?"' + LESSON.encode())
+_NOTES: Final = re.compile(rb'"kind": ?"' + NOTES.encode())
 
 
 class _Traits(NamedTuple):
@@ -40,6 +47,12 @@ class _Traits(NamedTuple):
     addresses: set[bytes]
     """Of all who have joined. They derive from names, so namesakes in other classes have the same."""
     is_lesson: bool
+    has_notes: bool
+
+    @property
+    def is_only_a_run(self) -> bool:
+        """Whether it has neither people nor questions."""
+        return not (self.addresses or self.has_notes)
 
 
 class ClassFiles(NamedTuple):
@@ -56,6 +69,7 @@ def _read_traits(content: bytes) -> _Traits:
         origin=frozenset(_ORIGIN.findall(content)),
         addresses={b64decode(found) for found in _ADDRESS.findall(content)},
         is_lesson=_LESSON.search(content) is not None,
+        has_notes=_NOTES.search(content) is not None,
     )
 
 
@@ -67,6 +81,7 @@ def _read_folders(saves: Saves) -> dict[Path, _Traits]:
             if path.is_file():
                 with explain_errors(path, "cannot be read: %s"), suppress(FileNotFoundError):
                     files[path] = _read_traits(path.read_bytes())
+                    files[path].class_ids.update(_RECORD_NAME.findall(path.name))  # it may be cut off
     return files
 
 
@@ -76,6 +91,18 @@ def find_class_files(saves: Saves, class_id: str, runs: Iterable[SaveDocument], 
     ``is_early`` means that it began in a release without ids, so its lessons of that time have only its people.
     """
     files = _read_folders(saves)
+    records = read_records(saves)
+    for state in list_states(saves):
+        path = state.entry.path.parent.resolve() / state.entry.path.name
+        if path not in files:
+            continue
+        record = find_class_of(records, state.document)
+        if files[path].is_only_a_run and (state.is_named or record is None):
+            del files[path]  # such as a demonstration that the class has watched
+            if (backup := backup_of(path)) in files and files[backup].is_only_a_run:
+                del files[backup]
+        elif record is not None:  # then nothing is left to a likeness
+            files[path].class_ids.add(record.id)
     known = [_read_traits(msgspec.json.encode(run)) for run in runs]
     known += [traits for traits in files.values() if class_id in traits.class_ids]
     origins = {traits.origin for traits in known}
@@ -88,22 +115,24 @@ def find_class_files(saves: Saves, class_id: str, runs: Iterable[SaveDocument], 
         return is_related and bool(traits.addresses) and traits.addresses <= addresses
 
     others = {address for traits in files.values() if not belongs(traits) for address in traits.addresses}
+    others.update(member.address for record in records if record.id != class_id for member in record.members)
     return ClassFiles([path for path, traits in files.items() if belongs(traits)], addresses - others)
 
 
 def erase_files(saves: Saves, paths: Collection[Path]) -> None:
     """Delete files with their snapshots. A journal that is being written is its program's. Raises StorageError."""
-    for path in paths:
+    for path in sorted(paths, key=_is_record):  # last, so that the class can still be opened after a failure
         if path.suffix == JOURNAL:
             delete_unless_open(path)
-            continue
-        if path.suffix == SUFFIX:
-            delete_database(path, saves.on_notice)
-        with explain_errors(path, "cannot be deleted: %s"):
-            path.unlink(missing_ok=True)
-            get_lock_path(path).unlink(missing_ok=True)
+        else:
+            for file in (path, get_lock_path(path)):
+                erase_file(file, saves.on_notice)
     _delete_stray_locks(saves.directory)
     erase_snapshots(saves)
+
+
+def _is_record(path: Path) -> bool:
+    return _RECORD_NAME.match(path.name) is not None
 
 
 def _delete_stray_locks(folder: Path) -> None:
@@ -111,5 +140,5 @@ def _delete_stray_locks(folder: Path) -> None:
     for lock in folder.glob(f".*{SUFFIX}.lock"):
         save = folder / lock.stem.removeprefix(".")
         if is_left(save.stem) and not save.exists():
-            with suppress(OSError):
-                lock.unlink()
+            with suppress(StorageError):
+                erase_file(lock)

@@ -5,15 +5,41 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from app.base.storage.atomic import explain_errors
 from app.base.storage.database import backup_of, follow_links, get_lock_path
 from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
 from app.base.storage.saves import SaveDocument, Saves, read_save_file
+from app.run.classes.record import ClassRecord
+from app.run.destroying import Request, erase_file, remove_save
 from app.run.saves.journal import delete_abandoned
-from app.run.saves.states import continues, read_run
+from app.run.saves.saved_classes import find_network, name_serve
+from app.run.saves.starting import read_scheduled
+from app.run.saves.states import list_states, read_run
+from app.run.saves.transfer import find_saved_class
 from app.run.snapshots.run_cache import keep_only
+from app.run.work import continues, has_commands
 from chain.errors import ChainroomError
 from chain.replay import RunDocument, read
+
+
+def describe_class_left(saves: Saves, name: str) -> str:
+    """Return what stays of a class if one of its saves is deleted, and how to delete that. Empty for other saves."""
+    record = find_saved_class(saves, name)
+    if record is None:
+        return ""
+    command = name_serve(saves, "--class", "--resume", record.id)
+    loss = "No other save has the class's latest coins and payments. " if _is_only_network(saves, name, record) else ""
+    return (
+        f"{loss}The names and answers of the class {record.title} stay. To delete them too, press “Delete this class” "
+        f"on the teacher's page, after: {command}"
+    )
+
+
+def _is_only_network(saves: Saves, name: str, record: ClassRecord) -> bool:
+    states = list_states(saves)
+    network = find_network(states, record)
+    if network is None or network.entry.name != saves.get_entry(name).name or not network.document["commands"]:
+        return False
+    return not any(has_commands(state.document, network.document) for state in states if state is not network)
 
 
 def erase_save(saves: Saves, name: str) -> Path:
@@ -26,9 +52,9 @@ def erase_save(saves: Saves, name: str) -> Path:
     with suppress(ChainroomError):  # a damaged save can be deleted, too
         document = read_run(saves, name)
     target = follow_links(saves.get_entry(name).path)
-    path = saves.delete(name)
-    with suppress(OSError):
-        get_lock_path(path).unlink()  # the name of homework includes the student's
+    path = remove_save(saves, name, Request.DELETE)
+    with suppress(StorageError):
+        erase_file(get_lock_path(path))  # the name of homework includes the student's
     try:
         if document is not None:
             _delete_backups(saves, document, kept=backup_of(target))
@@ -60,8 +86,7 @@ def _delete_backups(saves: Saves, document: SaveDocument, kept: Path) -> None:
             continue
         with saves.lock(entry.name), suppress(DamagedFile, NewerFile, MissingFile):
             if _is_part(read_save_file(backup), document):
-                with explain_errors(backup, "cannot be deleted: %s"):
-                    backup.unlink()
+                erase_file(backup)
 
 
 def _is_part(other: SaveDocument, document: SaveDocument) -> bool:
@@ -70,4 +95,4 @@ def _is_part(other: SaveDocument, document: SaveDocument) -> bool:
         read(other)
     except ChainroomError:
         return False
-    return continues(document, other, has_bookmarks=False)
+    return continues(document, other) and {*read_scheduled(other)} <= {*read_scheduled(document)}

@@ -9,7 +9,7 @@ continues that of the line before. The run is then restored as far as possible (
 kept, with a marker beside it so that it is read only once.
 
 The program holds the journal's lock while writing. An unlocked journal was left by a crash or a failed save, and the
-next start saves its run. A journal is deleted only after its run has been saved.
+next start saves its run. A journal is deleted only once a save has its work (app/run/destroying.py).
 """
 
 import os
@@ -27,9 +27,11 @@ from msgspec.structs import replace
 from app.base.storage.atomic import FILE_MODE, explain_errors, make_directory
 from app.base.storage.errors import MissingFile, NewerFile, StorageBusy, StorageError
 from app.base.storage.saves import SaveDocument
+from app.run.destroying import erase_file, remove_journal
 from app.run.saves.journal_repair import repair_run
 from app.run.session import Session
 from app.run.tag import FAMILY, NOTES, ORIGIN, TAG, read_tag
+from app.run.work import PAUSED, RESULT, SCHEDULED
 from chain.errors import InvalidReplay
 from chain.replay import FORMAT, FORMAT_VERSION, LINE, get_format_version, read, record
 from chain.rules_version import RULES_VERSION
@@ -38,13 +40,8 @@ from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.simulation import Simulation
 
 SUFFIX: Final = ".journal"
-PAUSED: Final = "paused"
-"""Highlight kind for the moment at which the clock was stopped when the run was saved."""
-RESULT: Final = "result"
-"""Highlight kind that keeps the result of an experiment."""
-SCHEDULED: Final = "scheduled"
-"""Highlight kind that keeps ``Session.scheduled``, separated by spaces."""
 _TEXT_KINDS: Final = (NOTES, SCHEDULED, TAG, FAMILY, ORIGIN)
+"""The texts of a view that become highlights. Only earlier releases wrote notes, a family and an origin."""
 _OPEN_FLAGS: Final = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | getattr(os, "O_BINARY", 0)
 """Without O_BINARY, Windows writes two bytes for each line end."""
 _LINE_START: Final = b'{"view":{'
@@ -59,6 +56,44 @@ class NotStored(OSError):
         return str(self.strerror)
 
 
+class _WrittenRun:
+    """The run that the lines of a journal add up to."""
+
+    def __init__(self, session: Session | None = None) -> None:
+        self.session = session
+        self._document: SaveDocument = {}
+        self._view: dict[str, Any] = {}
+
+    def add(self, addition: dict[str, Any]) -> None:
+        """Add a decoded line. One that raises leaves the run unchanged."""
+        view = msgspec.convert(addition.pop("view", {}), dict[str, Any])
+        msgspec.convert([*(view.get(kind, "") for kind in _TEXT_KINDS), *view.get(RESULT, ())], list[str])
+        msgspec.convert(view.get("written_s", 0.0), float)
+        news = {"rolling": addition.pop("rolling"), "short": addition.pop("short")}
+        commands = addition.pop("commands")
+        document = self._document
+        read(document | addition | {"commands": commands, "digests": news, "highlights": ()})
+        document |= addition
+        document.setdefault("commands", []).extend(commands)
+        digests = document.setdefault("digests", {"rolling": [], "short": ""})
+        digests["rolling"] += news["rolling"]
+        digests["short"] += news["short"]
+        if document["rules_version"] < 5:  # chain/simulation/unlogged_commands.py
+            events = len(digests["short"]) // (2 * SHORT_DIGEST_BYTES)
+            line_end = {"time_us": document["end_us"], "kind": LINE, "text": str(events)}
+            document.setdefault("highlights", []).append(line_end)
+        self._view |= view
+
+    @property
+    def written_s(self) -> float:
+        """When the last line was written; 0 for earlier releases, which did not record it."""
+        return float(self._view.get("written_s", 0.0))
+
+    def build_document(self) -> SaveDocument:
+        """Return the run, or nothing for a recording."""
+        return _add_view(self._document, self._view)
+
+
 class Journal:
     """Writes a session's run. Call ``build_line`` on the event loop, the other methods from one thread at a time."""
 
@@ -67,8 +102,11 @@ class Journal:
         self._file: int | None = None
         self._path = directory
         self._lock: Any = None
-        self._replaced: list[tuple[Path, Any]] = []
+        self._written = _WrittenRun()
+        self._replaced: list[tuple[Path, Any, _WrittenRun]] = []
         """Journals to remove once the current one has its first line."""
+        self._session: Session | None = None
+        """That of the latest line."""
         self._begin()
 
     def _begin(self) -> None:
@@ -84,10 +122,10 @@ class Journal:
         """Whether a write failed. The next ``write`` retries, even with an empty line."""
         return bool(self._rest)
 
-    def build_line(self, session: Session, page: str = "", notes: str = "", lesson: object = None) -> dict[str, Any]:
+    def build_line(self, session: Session, page: str = "", lesson: object = None) -> dict[str, Any]:
         """Return the changes since the last line, or an empty dictionary.
 
-        ``notes`` are those of a class. ``lesson`` is the position on a lesson's own screen, if that is shown.
+        ``lesson`` is the position on a lesson's own screen, if that is shown.
         """
         if self._file is not None and not os.path.exists(self._path):
             self._begin()  # deleted by another program, such as a sync client
@@ -107,17 +145,18 @@ class Journal:
             view["slide"] = session.bookmarks.index(session.bookmarks.slide)
         if session.scheduled:
             view[SCHEDULED] = " ".join(session.scheduled)
-        state = (run, run.now_us, run.world.kernel.steps, len(run.log), tuple(session.bookmarks), view, notes)
+        results = dict(session.results)
+        state = (run, run.now_us, run.world.kernel.steps, len(run.log), tuple(session.bookmarks), view, results)
         if state == self._state or session.is_busy or session.catch_up_us is not None:
             return {}
-        is_noted = run is self._simulation and notes == self._state[-1]
         line: dict[str, Any] = {"view": view | {TAG: session.stamp().encode(), "written_s": time.time()}}
-        if not is_noted:
-            line["view"]["notes"] = notes
+        if results and (run is not self._simulation or results != self._state[-1]):
+            line["view"][RESULT] = session.encode_results()
         if run is not self._simulation:
             assert isinstance(run.scenario, Scenario)
             line |= {"format": FORMAT, "rules_version": run.rules_version}
             line |= {"scenario": to_table(run.scenario), "seed": run.seed}
+            self._session = session
             self._simulation = run
             self._counts = (0, 0, 0)
         commands, rolling, short = self._counts
@@ -140,15 +179,15 @@ class Journal:
 
     def _append(self, line: dict[str, Any]) -> None:
         if "format" in line:
-            if self._file is not None:
-                os.close(self._file)
-                self._file = None
-                self._replaced.append((self._path, self._lock))
+            self._close_file()
+            self._written = _WrittenRun(self._session)
             self._size = 0
             self._rest = b""
             self._checksum = 0
         if line:
-            content = msgspec.json.encode(line).removeprefix(_LINE_START)
+            encoded = msgspec.json.encode(line)
+            self._written.add(msgspec.json.decode(encoded))
+            content = encoded.removeprefix(_LINE_START)
             self._checksum = zlib.crc32(content, self._checksum)
             self._rest += b'%s"checksum":%d,%s\n' % (_LINE_START, self._checksum, content)
         if self._file is None:
@@ -161,8 +200,7 @@ class Journal:
         os.fsync(self._file)
         self._size = self._size + len(self._rest)
         self._rest = b""
-        while self._replaced:
-            _remove(*self._replaced.pop())
+        self._remove_replaced()
 
     def _open(self) -> None:
         make_directory(self._directory)
@@ -171,22 +209,30 @@ class Journal:
         try:
             self._file = os.open(path, _OPEN_FLAGS, FILE_MODE)
         except OSError:
-            _remove(path, lock)
+            _release(lock)
             raise
         self._path = path
         self._lock = lock
 
-    def close(self, *, is_saved: bool = True) -> None:
-        """Close the journal, and delete it if its run has been saved. The next line begins a new one."""
+    def _close_file(self) -> None:
         if self._file is not None:
             os.close(self._file)
             self._file = None
-            self._replaced.append((self._path, self._lock))
-        for path, lock in self._replaced:
-            if is_saved:
-                _remove(path, lock)
-            else:
-                _release(lock)
+            self._replaced.append((self._path, self._lock, self._written))
+
+    def _remove_replaced(self) -> None:
+        while self._replaced:
+            path, lock, written = self._replaced.pop()
+            remove_journal(path, written.build_document(), written.session.given_up if written.session else None)
+            _release(lock)
+
+    def close(self, *, is_saved: bool = True) -> None:
+        """Close the journal, and delete it if its run has been saved. The next line begins a new one."""
+        self._close_file()
+        if is_saved:
+            self._remove_replaced()
+        for _, lock, _ in self._replaced:
+            _release(lock)
         self._replaced = []
         self._begin()
 
@@ -282,7 +328,7 @@ def _take(path: Path, save: Callable[[SaveDocument, float], str], problem: str) 
                 _get_marker(path).touch(FILE_MODE)
         found.append(Abandoned({}, written_s, f"{path}: {damage}"))
     elif not problem:
-        _delete(path)
+        remove_journal(path, document)
     return found
 
 
@@ -316,10 +362,10 @@ def delete_unless_open(path: Path, is_unwanted: Callable[[Path], bool] = lambda 
     except StorageBusy:
         return
     try:
-        with explain_errors(path, "cannot be deleted: %s"), suppress(FileNotFoundError, NewerFile):
+        with explain_errors(path, "cannot be read: %s"), suppress(FileNotFoundError, NewerFile):
             if is_unwanted(path):
-                path.unlink()
-                _delete(_get_marker(path))
+                for file in (path, _get_marker(path)):
+                    erase_file(file)
     finally:
         _release(lock)
 
@@ -356,21 +402,19 @@ def read_journal(path: Path) -> SaveDocument:
 
 def _read(path: Path) -> _JournalContent:
     """Read a journal as far as possible. Raises NewerFile, OSError."""
-    document: SaveDocument = {}
-    view: dict[str, Any] = {}
+    run = _WrittenRun()
     damaged_line = 0
     checksum = 0
     for number, line in enumerate(path.read_bytes().splitlines(keepends=True), 1):
         try:
             addition = _decode_line(line, path)
             checksum = _check_line(line, checksum)
-            view |= _add_line(document, addition)
+            run.add(addition)
         except (msgspec.DecodeError, InvalidReplay, ValueError, LookupError, TypeError, RecursionError):
             if _is_complete(line):
                 damaged_line = number
             break
-    written_s = view.get("written_s") or path.stat().st_mtime  # earlier releases did not record it
-    return _JournalContent(_add_view(document, view), written_s, damaged_line)
+    return _JournalContent(run.build_document(), run.written_s or path.stat().st_mtime, damaged_line)
 
 
 def _is_complete(line: bytes) -> bool:
@@ -397,36 +441,15 @@ def _decode_line(line: bytes, path: Path) -> dict[str, Any]:
     return addition
 
 
-def _add_line(document: SaveDocument, addition: dict[str, Any]) -> dict[str, Any]:
-    """Add a line to a run and return its view. A line that raises leaves the run unchanged."""
-    view = msgspec.convert(addition.pop("view", {}), dict[str, Any])
-    msgspec.convert([view.get(kind, "") for kind in _TEXT_KINDS], list[str])
-    msgspec.convert(view.get("written_s", 0.0), float)
-    news = {"rolling": addition.pop("rolling"), "short": addition.pop("short")}
-    commands = addition.pop("commands")
-    read(document | addition | {"commands": commands, "digests": news, "highlights": ()})
-    document |= addition
-    document.setdefault("commands", []).extend(commands)
-    digests = document.setdefault("digests", {"rolling": [], "short": ""})
-    digests["rolling"] += news["rolling"]
-    digests["short"] += news["short"]
-    if document["rules_version"] < 5:  # chain/simulation/unlogged_commands.py
-        events = len(digests["short"]) // (2 * SHORT_DIGEST_BYTES)
-        line_end = {"time_us": document["end_us"], "kind": LINE, "text": str(events)}
-        document.setdefault("highlights", []).append(line_end)
-    return view
-
-
 def _add_view(document: SaveDocument, view: dict[str, Any]) -> SaveDocument:
     """Return a run with its stopped clock and the texts of its view, or nothing for a recording."""
     if view.get("is_recording") or "scenario" not in document:
         return {}
-    if not view.get("is_playing", True):
-        document.setdefault("highlights", []).append({"time_us": document["end_us"], "kind": PAUSED, "text": ""})
-    for kind in _TEXT_KINDS:
-        if text := view.get(kind):
-            document.setdefault("highlights", []).append({"time_us": document["end_us"], "kind": kind, "text": text})
-    return document
+    texts = [] if view.get("is_playing", True) else [(PAUSED, "")]
+    texts += [(kind, view[kind]) for kind in _TEXT_KINDS if view.get(kind)]
+    texts += [(RESULT, text) for text in view.get(RESULT, ())]
+    added = [{"time_us": document["end_us"], "kind": kind, "text": text} for kind, text in texts]
+    return document | {"highlights": [*document.get("highlights", ()), *added]}
 
 
 def list_pauses(session: Session) -> tuple[dict[str, Any], ...]:
@@ -449,14 +472,5 @@ def _lock(path: Path) -> Any:
 
 def _release(lock: Any) -> None:
     lock.release()
-    _delete(Path(lock.lock_file))
-
-
-def _remove(path: Path, lock: Any) -> None:
-    _delete(path)
-    _release(lock)
-
-
-def _delete(path: Path) -> None:
-    with suppress(OSError):  # the next start finds it again, but its run is already saved
-        path.unlink(missing_ok=True)
+    with suppress(OSError):
+        Path(lock.lock_file).unlink(missing_ok=True)

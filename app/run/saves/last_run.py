@@ -20,14 +20,16 @@ from msgspec.structs import replace
 
 from app.base.commands import name_key
 from app.base.models import ExperimentResult
-from app.base.storage.database import set_aside
+from app.base.storage.database import Tables, set_aside
 from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
 from app.base.storage.import_export import read_path
 from app.base.storage.installation import name_command, name_program
 from app.base.storage.saves import LAST, SaveDocument, Saves, is_left, read_save_file
 from app.run.bookmarks import Bookmarks
-from app.run.saves.class_stamp import read_stamp
-from app.run.saves.journal import PAUSED, RESULT, Abandoned, is_open, list_pauses, take_abandoned
+from app.run.classes.links import link_class
+from app.run.classes.record import find_record
+from app.run.destroying import Remains, remove_save, replace_save
+from app.run.saves.journal import Abandoned, is_open, list_pauses, take_abandoned
 from app.run.saves.saving import link_file, link_save, take_captions
 from app.run.saves.starting import (
     DEFAULT_SCENARIO,
@@ -42,9 +44,8 @@ from app.run.saves.starting import (
 )
 from app.run.saves.states import (
     SavedState,
-    continues,
     find_own,
-    get_notes,
+    has_later_state,
     is_earlier,
     list_earlier,
     list_states,
@@ -53,7 +54,8 @@ from app.run.saves.states import (
 from app.run.session import SPEEDS, Session
 from app.run.snapshots.checkpoints import Checkpoints
 from app.run.snapshots.run_cache import skip_ahead
-from app.run.tag import NO_LINK, NOTES, SaveLink, is_experiment, put_tag, read_tag
+from app.run.tag import NO_LINK, SaveLink, pin_tag, put_tag, read_tag
+from app.run.work import PAUSED, RESULT, contains, continues, holds_work
 from chain.consensus.protocol_file import MissingProtocol
 from chain.errors import ChainroomError, InvalidReplay
 from chain.ledger.parameters import MAINNET
@@ -78,9 +80,8 @@ def build_document(session: Session) -> SaveDocument | None:
         return None
     session.settle()
     document = record_session(session)
-    texts = [(RESULT, msgspec.json.encode(result).decode()) for result in session.results.items()]
-    texts += [(NOTES, notes)] if (notes := session.get_notes()) else []
-    document["highlights"] += tuple({"time_us": session.now_us, "kind": kind, "text": text} for kind, text in texts)
+    results = session.encode_results()
+    document["highlights"] += tuple({"time_us": session.now_us, "kind": RESULT, "text": text} for text in results)
     document["highlights"] += list_pauses(session)
     return put_tag(document, session.stamp())
 
@@ -94,7 +95,7 @@ def extend_document(document: SaveDocument, simulation: Simulation) -> SaveDocum
         if highlight.kind not in recorded:
             time_us = simulation.now_us if highlight.time_us == earlier.end_us else highlight.time_us
             extended["highlights"] += ({"time_us": time_us, "kind": highlight.kind, "text": highlight.text},)
-    return extended
+    return pin_tag(extended, document)
 
 
 def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf")) -> str:
@@ -108,17 +109,22 @@ def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf
             tag = read_tag(document)
             if tag.is_visit and not tag.home and (own := find_own(list_states(saves))):
                 tag.home = own.tag.id
+            aside = ""
+            tables: Tables | None = None
             if previous is not None:
                 is_home = tag.is_visit and tag.home == read_tag(previous).id
                 if is_home or not is_earlier(previous, document):
                     saved_s = saves.get_entry(LAST).changed_at.timestamp()
                     if saved_s > written_s:
-                        if _is_used(document) and not is_earlier(document, previous):
+                        if holds_work(document) and not is_earlier(document, previous):
                             _save_aside(saves, document, written_s)
                         return ""
-                    if is_home or _is_used(previous):
-                        _save_aside(saves, previous, saved_s)
-            saves.write(LAST, put_tag(document, tag), overwrite=True, saved_s=min(written_s, time.time()))
+                    own_tables = saves.read_other_tables(LAST)
+                    if is_home or holds_work(previous) or own_tables:
+                        aside = _save_aside(saves, previous, saved_s, tables=own_tables)
+                    tables = {}
+            saved_s = min(written_s, time.time())
+            replace_save(saves, LAST, put_tag(document, tag), Remains(aside), saved_s=saved_s, other_tables=tables)
     except ChainroomError as error:
         return f"The run is not saved: {error}."
     return ""
@@ -160,57 +166,42 @@ def keep_last(saves: Saves) -> str:
     return f"Your last run is saved as {name}. Press {name_key('run.open')} to open it."
 
 
-def _is_used(document: SaveDocument) -> bool:
-    """Return whether a run is worth keeping."""
-    is_class = read_stamp(get_notes(document)).is_prepared
-    return bool(document.get("commands") or document.get("bookmarks") or read_scheduled(document) or is_class)
-
-
-def _save_aside(saves: Saves, document: SaveDocument, left_s: float, name: str = "") -> str:
+def _save_aside(
+    saves: Saves, document: SaveDocument, left_s: float, name: str = "", tables: Tables | None = None
+) -> str:
     """Give a run an automatic save besides ``last``, in place of its earlier ones. Return the name of that save."""
     tag = read_tag(document)
     states = [state for state in list_states(saves, document["seed"]) if state.entry.name != LAST]
     for state in states:
-        may_stand_in = not state.is_named and (state.tag.id == tag.id or tag.is_visit)  # a lesson saves itself
-        if may_stand_in and is_earlier(document, state.document):
+        may_stand_in = not (state.is_named or tables) and (state.tag.id == tag.id or tag.is_visit)
+        if may_stand_in and is_earlier(document, state.document):  # a lesson saves itself
             return state.entry.name
     with ExitStack() as locks:
         outdated = []
         for state in list_earlier(states, document):
             locks.enter_context(saves.lock(state.entry.name))
             with suppress(MissingFile):
-                if saves.read(state.entry.name) == state.document and not state.entry.is_protected:
-                    outdated.append(state.entry.name)  # no other program has changed it meanwhile
+                is_unchanged = saves.read(state.entry.name) == state.document  # by another program, meanwhile
+                if is_unchanged and not (state.entry.is_protected or saves.read_other_tables(state.entry.name)):
+                    outdated.append(state.entry.name)
         name = next((old for old in outdated if not is_left(old)), name)  # a future keeps its name
-        name = name or saves.propose_name(document, left_s, read_stamp(get_notes(document)).name, outdated)
-        saves.write(name, document, overwrite=name in outdated, is_automatic=True)
+        record = find_record(saves, tag.class_id)
+        class_name = record.name if record and record.has_begun else None
+        name = name or saves.propose_name(document, left_s, class_name, outdated)
+        replace_save(saves, name, document, Remains(), is_automatic=True, other_tables=tables)
         for old in outdated:
             if old != name:
-                saves.delete(old)
+                remove_save(saves, old, Remains(name))
     return name
 
 
-def is_continued(saves: Saves, name: str, document: SaveDocument) -> bool:
-    """Return whether a run continues a saved one, or the save is unreadable anyway."""
-    try:
-        return continues(document, saves.read(name))
-    except ChainroomError:
-        return True
-
-
-def update_save(saves: Saves, name: str, document: SaveDocument) -> bool:
-    """Write a run over its own earlier save, unless another program has changed that since. Return whether it did.
-
-    Raises StorageError.
-    """
-    with saves.lock(name):
-        other_tables = {}
-        with suppress(ChainroomError):  # missing, or unreadable: ``write`` keeps such a file
-            if not continues(document, saves.read(name), has_bookmarks=False):
-                return False
-            other_tables = saves.read_other_tables(name)
-        saves.write(name, document, overwrite=True, other_tables=other_tables)
-    return True
+def set_last_aside(saves: Saves) -> str:
+    """Move the last run to a save of its own, and return the name of that. Raises MissingFile, StorageError."""
+    with saves.lock(LAST):
+        left_s = saves.get_entry(LAST).changed_at.timestamp()
+        name = _save_aside(saves, read_run(saves, LAST), left_s, tables=saves.read_other_tables(LAST))
+        remove_save(saves, LAST, Remains(name))
+    return name
 
 
 def continue_run(saves: Saves, on_progress: Callable[[int], None], unsaved: Sequence[Abandoned] = ()) -> Session | None:
@@ -235,7 +226,7 @@ def continue_run(saves: Saves, on_progress: Callable[[int], None], unsaved: Sequ
     except MissingProtocol as error:
         name = find_save(saves, document)  # the next run replaces the last one
         raise InvalidReplay(error.describe(name_command("play", name))) from None
-    _take_up(saves, session)
+    _take_up(saves, session, document)
     return session
 
 
@@ -263,29 +254,29 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
     session.saved_changes = session.changes
     session.scheduled = read_scheduled(document)
     session.is_playing = all(highlight.kind != PAUSED for highlight in replay.document.highlights)
-    session.notes = get_notes(document)
     with suppress(msgspec.MsgspecError):  # damaged results are left out
         texts = [highlight.text for highlight in replay.document.highlights if highlight.kind == RESULT]
         session.results = dict(msgspec.json.decode(text, type=tuple[str, ExperimentResult]) for text in texts)
+    session.known_parts = session.list_parts()
     return session
 
 
-def link_continued(saves: Saves, session: Session, link: SaveLink) -> None:
+def link_continued(saves: Saves, session: Session, document: SaveDocument, link: SaveLink) -> None:
     """Tie a continued run to the save that it was read from. Going on from an earlier state begins another run."""
-    states = list_states(saves, session.simulation.seed)
-    if any(state.tag.id == session.tag.id and state.tag.revision > session.tag.revision for state in states):
+    if has_later_state(list_states(saves, session.simulation.seed), session.tag):
         session.tag = session.tag.copy()
     session.tag.home = ""
     if not link.is_automatic:
         session.tag.save = link
-    _take_up(saves, session)
+    _take_up(saves, session, document)
 
 
-def _take_up(saves: Saves, session: Session) -> None:
+def _take_up(saves: Saves, session: Session, document: SaveDocument) -> None:
     """Bring a continued run up to date. If another program has it open, this one goes on with a copy."""
     if is_open(saves.directory, session.tag.id):
         session.tag = session.tag.copy()
     take_captions(saves, session)
+    link_class(saves, session, document)
 
 
 def report_percent(on_progress: Callable[[int], None]) -> Report:
@@ -312,8 +303,8 @@ def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]
     if source.kind == LIVE:
         saved = saves.read(source.name)
         session = continue_document(saved, on_progress, sys.maxsize)
-        link_continued(saves, session, link_save(saves, source.name, saved))
-        session.tag.is_visit &= is_experiment(session.simulation.scenario.name)
+        link_continued(saves, session, saved, link_save(saves, source.name, saved))
+        session.tag.is_visit &= bool(session.simulation.scenario.kind)
         return session
     document = None
     link = NO_LINK
@@ -349,7 +340,7 @@ def _open_own(saves: Saves, own_id: str, on_progress: Callable[[int], None]) -> 
 def continue_state(saves: Saves, state: SavedState, on_progress: Callable[[int], None]) -> Session:
     """Return a live session for a run's latest save. Raises ChainroomError."""
     session = continue_document(_link_named(saves, state), on_progress, sys.maxsize)
-    _take_up(saves, session)
+    _take_up(saves, session, state.document)
     return session
 
 
@@ -360,19 +351,6 @@ def _link_named(saves: Saves, state: SavedState) -> SaveDocument:
     return put_tag(state.document, replace(state.tag, save=link_save(saves, state.entry.name, state.document)))
 
 
-def find_saved_futures(saves: Saves, session: Session, futures: Sequence[Session]) -> list[SavedState]:
-    """Return the latest saves of those futures of a run that aren't open."""
-    known = list(filter(None, map(build_document, futures)))
-    replayed = {future.tag.save.identity for future in futures if future.replay is not None}
-    found = []
-    for state in list_states(saves, session.simulation.seed):
-        is_other = state.tag.family == session.tag.family and state.entry.identity not in replayed
-        if is_other and not any(is_earlier(state.document, document) for document in known):
-            known.append(state.document)
-            found.append(state)
-    return found
-
-
 def choose_own(saves: Saves, own_id: str = "") -> None:
     """Let the next start continue the user's own run, even if the last one was a visit. Raises StorageError."""
     save_killed(saves)
@@ -380,8 +358,7 @@ def choose_own(saves: Saves, own_id: str = "") -> None:
         own = find_own(list_states(saves), own_id)
         if own is None:
             with suppress(MissingFile):
-                find_save(saves, read_run(saves, LAST))
-                saves.delete(LAST)
+                set_last_aside(saves)
         elif own.entry.name != LAST and (problem := keep_run(saves, _link_named(saves, own))):
             raise StorageError(problem)
 
@@ -402,7 +379,7 @@ def save_killed(saves: Saves) -> list[SaveDocument]:
 def is_requested(document: SaveDocument, wanted: Scenario | SaveDocument, seed: int | None) -> bool:
     """Return whether a run began as the requested one: with the same scenario and settings, or from the same save."""
     if not isinstance(wanted, Scenario):
-        return wanted["rules_version"] <= RULES_VERSION and continues(document, wanted)
+        return wanted["rules_version"] <= RULES_VERSION and continues(document, wanted) and contains(document, wanted)
     try:
         scenario = convert_scenario(document["scenario"], document["rules_version"])
     except ChainroomError:
@@ -441,6 +418,6 @@ def open_session(
     if not isinstance(wanted, dict):
         return build_session(wanted, seed, None)
     session = continue_document(wanted, on_progress, sys.maxsize)
-    _take_up(saves, session)
+    _take_up(saves, session, wanted)
     session.is_playing |= not is_class  # without a teacher, there may be no one to start the clock
     return session

@@ -1,17 +1,21 @@
 """The list of all that can be opened. The user's own run comes first, and each run has its futures below it."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from itertools import zip_longest
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime
 from typing import Final, NamedTuple
 
-from msgspec.structs import replace
-
+from app.base.formatting import plural
 from app.base.models import Choice
-from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves, summarize
-from app.run.names import describe_difference, name_origin, name_time
+from app.base.storage.saves import SaveDocument, SaveEntry, Saves, summarize
+from app.run.classes.record import ClassRecord
+from app.run.commands.command_counts import count_commands
+from app.run.names import name_time
 from app.run.saves.briefs import RECORDING_BRIEFS
+from app.run.saves.erasing import describe_class_left
+from app.run.saves.family_tree import Branch, Future, arrange
+from app.run.saves.journal import is_open
 from app.run.saves.last_run import build_document
-from app.run.saves.saved_classes import to_class_run
+from app.run.saves.run_rows import Row, Run, RunRows
 from app.run.saves.starting import (
     ATTACKS,
     CONTRACTS,
@@ -21,13 +25,14 @@ from app.run.saves.starting import (
     find_heading,
     list_scenario_choices,
 )
-from app.run.saves.states import SavedState, find_own, get_notes, is_earlier, read_states
 from app.run.session import Session
-from app.run.tag import LESSON, RunTag, find_tag, is_experiment
-from chain.replay import read
+from app.run.tag import holds_lesson, is_lesson
+from chain.scenario import find_kind
 
 OPEN: Final = "open"
-"""The kind of the line for the run on screen."""
+"""The kind of the line for a run that is taken from memory, such as the one on screen."""
+CLASS: Final = "class"
+"""The kind of the line for a class without a run."""
 STARTING_POINTS: Final = (
     f"scenario/{DEFAULT_SCENARIO}",
     "save/payment-taken-back",
@@ -36,47 +41,45 @@ STARTING_POINTS: Final = (
     "scenario/attack-reentrancy",
 )
 YOURS: Final = "your network"
-SAVED: Final = "saved by you, to replay"
+CLASSES: Final = "your classes"
+SAVED: Final = "saved by you"
 STARTS: Final = "good starting points"
 LEFT: Final = "runs you left, to continue"
 LESSONS: Final = "lessons and attacks you left"
 RECORDINGS: Final = "more recordings"
 EARLIER: Final = "earlier states of your runs"
-HEADINGS: Final = (YOURS, SAVED, STARTS, LEFT, LESSONS, RECORDINGS, CONTRACTS, ATTACKS, NETWORKS, EARLIER)
+HEADINGS: Final = (YOURS, CLASSES, SAVED, STARTS, LEFT, LESSONS, RECORDINGS, CONTRACTS, ATTACKS, NETWORKS, EARLIER)
 
 
-class _Run(NamedTuple):
-    """A run that can be continued, in its latest state."""
+class Tree(NamedTuple):
+    """A family of several runs, with the key of each branch's line."""
 
-    document: SaveDocument
-    tag: RunTag
-    entry: SaveEntry | None = None
-    """None for the run on screen."""
+    branches: list[Branch]
+    keys: list[str]
 
-    @property
-    def key(self) -> str:
-        return f"{OPEN}/" if self.entry is None else f"{LIVE}/{self.entry.name}"
 
-    @property
-    def protocol(self) -> str:
-        return str(summarize(self.document).get("protocol", ""))
+def find_run_key(run: Run) -> str:
+    """Return the key that continues a run."""
+    if run.entry is not None:
+        return f"{LIVE}/{run.entry.name}"
+    return f"{OPEN}/" if run.is_open else f"{OPEN}/{run.tag.id}"
 
 
 class RunList:
-    """The lines of the list while a run is open."""
+    """The lines of the list while a run is open. ``unsaved`` are futures that may be only in memory."""
 
-    def __init__(self, saves: Saves, session: Session) -> None:
-        entries = sorted(saves.get_entries(), key=lambda entry: 0 if entry.is_shipped else _measure_age(entry))
-        states = read_states(saves, entries)
-        own = find_own(states)
-        self._states = {state.entry.name: state for state in states}
-        self.own_id = session.tag.own_id or ("" if own is None else own.tag.id)
+    def __init__(self, saves: Saves, session: Session, unsaved: Iterable[Session] = ()) -> None:
+        self._saves = saves
+        others = filter(None, map(build_document, unsaved))
+        self._rows = RunRows(saves, build_document(session), session.tag.own_id, others)
+        self.own_id = self._rows.own_id
+        self.rows: dict[str, Row] = {}
+        """The user's lines, by their keys."""
+        self.trees: list[Tree] = []
         self._groups: dict[str, list[Choice]] = {heading: [] for heading in HEADINGS}
-        document = build_document(session)
-        self._runs = [] if document is None else [_Run(document, session.tag)]
-        self._add_runs([state for state in states if state.entry.is_automatic])
-        self._add_saves(entries)
-        self._add_shipped([entry for entry in entries if entry.is_shipped])
+        self._add_rows(self._rows.rows)
+        self._groups[EARLIER] += [_describe_save(entry, LIVE) for entry in self._rows.earlier]
+        self._add_shipped(saves.get_shipped_entries())
 
     @property
     def choices(self) -> list[Choice]:
@@ -85,54 +88,75 @@ class RunList:
 
     @property
     def latest_named(self) -> str:
-        """The key of the save that the user has made last, or an empty string."""
-        return next((line.key for line in self._groups[SAVED] if line.is_possible), "")
+        """The key of the line with the save that the user has made last, or an empty string."""
+        states = self._rows.states
+        named = {key: row.save for key, row in self.rows.items() if row.save and row.save.name in states}
+        keys = (key for key, save in named.items() if states[save.name].is_named)
+        return max(keys, key=lambda key: named[key].changed_at, default="")
 
-    def find_key(self, run_id: str) -> str:
-        """Return the key of a run that is saved and not on screen, or an empty string."""
-        run = next((run for run in self._runs if run.tag.id == run_id), None)
-        return "" if run is None or run.entry is None else run.key
+    @property
+    def open_row(self) -> Row | None:
+        """The row of the run on screen. A replay has none."""
+        return next((row for row in self._rows.rows if row.run is not None and row.run.is_open), None)
 
     def describe_deletion(self, name: str) -> str:
         """Return what goes with one of the user's saves, and what stays."""
-        state = self._states.get(name)
-        run = next((run for run in self._runs if run.key == f"{LIVE}/{name}"), None)
-        what = f"“{name if run is None else _name(run)}”"
-        if run is not None and run.tag.id == self.own_id:
-            what = f"This is your own network. {what}"
-        loss = "" if run is None else ", with the coins and payments in it"
-        if state is not None and get_notes(state.document):
-            loss = ", with what it holds of a class and its answers"
-        elif state is not None and str(state.entry.summary.get("scenario")).startswith(LESSON):
+        row = next((row for row in self._rows.rows if name in _list_files(row)), Row(stem=name))
+        is_run = row.run is not None and row.run.entry is not None and row.run.entry.name == name
+        class_left = describe_class_left(self._saves, name)
+        loss = ", with the coins and payments in it" if is_run else ""
+        if holds_lesson(self._saves.get_entry(name).summary) and not class_left:
             loss = ", and so will your progress and mark in this lesson, unless another save has them"
-        return f"{what} will be deleted for good{loss}. Your keys and your other runs stay as they are."
+        what = f"“{row.name}”"
+        stays = "Your keys and your other runs stay as they are."
+        if row.run is not None and row.save is not None:
+            what = f"The {'run' if is_run else 'save'} {what}"
+            stays = "What you have saved under this name stays." if is_run else "Its run stays, and can be continued."
+        if is_run and row.run is not None and row.run.tag.id == self.own_id:
+            what = f"This is your own network. {what}"
+        if is_run and row.run is not None and is_open(self._saves.directory, row.run.tag.id):
+            return f"{what} is open in another chainroom, which will save it again. Close it there first. {stays}"
+        return f"{what} will be deleted for good{loss}. {stays}\n\n{class_left}".rstrip()
 
-    def _add_runs(self, states: Sequence[SavedState]) -> None:
-        for state in states:
-            is_own = state.tag.id == self.own_id
-            alike = (run for run in self._runs if run.tag.id == state.tag.id or not (state.is_tagged or is_own))
-            later = next((run for run in alike if is_earlier(state.document, run.document)), None)
-            if later is None:
-                self._runs.append(_Run(state.document, state.tag, state.entry))
-            elif not state.is_tagged and state.entry.name != LAST:  # only the user deletes it
-                self._groups[EARLIER].append(_describe_save(state.entry, LIVE))
-        families: dict[str, list[_Run]] = {}
-        for run in sorted(self._runs, key=lambda run: (run.tag.id != self.own_id, _measure_age(run.entry))):
-            families.setdefault(run.tag.family, []).append(run)
-        for family in families.values():
-            heading = LESSONS if is_experiment(str(family[0].document["scenario"].get("name"))) else LEFT
-            self._groups[YOURS if family[0].tag.id == self.own_id else heading] += _describe_family(family)
-
-    def _add_saves(self, entries: Sequence[SaveEntry]) -> None:
-        """Add the named saves, those of lessons, and those that this release can't continue."""
-        for entry in entries:
-            state = self._states.get(entry.name)
-            if entry.is_shipped or (entry.is_automatic and state is not None):
-                continue
-            if entry.is_automatic:
-                self._groups[LEFT].append(_describe_save(entry, LIVE))
+    def _add_rows(self, rows: Sequence[Row]) -> None:
+        own_family = next((row.run.tag.family for row in rows if row.run and row.run.tag.id == self.own_id), None)
+        in_lessons = {row.record.id for row in rows if row.record and row.run and is_lesson(row.run.document)}
+        groups: dict[object, list[Row]] = {}
+        for row in rows:
+            run = row.run
+            is_waiting = row.record is not None and row.record.id in in_lessons and run and not is_lesson(run.document)
+            if row.record is not None and not is_waiting and (run is None or run.tag.family != own_family):
+                self._groups[CLASSES].append(self._add_line(row, CLASSES))
             else:
-                self._groups[SAVED if state is None or state.is_named else LESSONS].append(_describe_save(entry))
+                groups.setdefault(row if run is None else run.tag.family, []).append(row)
+        for family, members in groups.items():
+            heading = YOURS if family == own_family else self._choose_heading(members)
+            self._groups[heading] += self._add_tree(members, heading)
+
+    def _choose_heading(self, family: Sequence[Row]) -> str:
+        first = family[0]
+        if first.save is not None:
+            state = self._rows.states.get(first.save.name)
+            if first.save.is_automatic:  # this release can't continue it
+                return LEFT
+            return SAVED if state is None or state.is_named else LESSONS
+        assert first.run is not None
+        if find_kind(first.run.document["scenario"]):
+            return LESSONS
+        return EARLIER if all(row.run and row.run.record for row in family) else LEFT
+
+    def _add_tree(self, family: Sequence[Row], heading: str) -> list[Choice]:
+        if len(family) == 1:
+            return [self._add_line(family[0], heading)]
+        branches = arrange([Future(row.run.tag, row.run.document) for row in family if row.run is not None])
+        lines = [self._add_line(family[branch.future], heading, branch) for branch in branches]
+        self.trees.append(Tree(branches, [line.key for line in lines]))
+        return lines
+
+    def _add_line(self, row: Row, heading: str, branch: Branch | None = None) -> Choice:
+        line = _describe_row(row, heading, branch)
+        self.rows[line.key] = row
+        return line
 
     def _add_shipped(self, recordings: Sequence[SaveEntry]) -> None:
         shipped = [(RECORDINGS, _describe_save(entry)) for entry in recordings]
@@ -144,51 +168,73 @@ class RunList:
                 self._groups[heading].append(line)
 
 
-def _measure_age(entry: SaveEntry | None) -> float:
-    """Return a key that sorts the run on screen first, and then the latest save."""
-    return float("-inf") if entry is None else -entry.changed_at.timestamp()
+def _list_files(row: Row) -> list[str]:
+    return [entry.name for entry in (row.save, row.run and row.run.entry) if entry]
 
 
-def _describe_family(family: Sequence[_Run]) -> Iterator[Choice]:
-    first = family[0]
-    has_one_name = len(set(map(_name, family))) == 1
-    for run in family:
-        difference = _find_difference(run, first)
-        title = f"{_name(run)} {difference}".strip()
-        if run is not first:
-            title = f"└ {difference if difference and has_one_name else title}"
-        summary = summarize(run.document)
-        facts = (name_time(run.document["end_us"]), _describe_work(summary), run.protocol.replace("-", " "))
-        if run.entry is None:
-            yield Choice(run.key, title, _join("open now", *facts))
-        else:
-            left = run.entry.changed_at.astimezone()
-            detail = _join(*facts, f"saved as “{run.entry.name}”")
-            yield Choice(run.key, title, _join(f"{left.day} {left:%b}", *facts), more=run.entry.name, detail=detail)
+def _describe_row(row: Row, heading: str, branch: Branch | None) -> Choice:
+    """Return a row's line. With a save, its key replays that, except for a future that the user can return to."""
+    run = row.run
+    if run is None:
+        if row.save is not None:
+            return _describe_save(row.save, LIVE if row.save.is_automatic else "save")
+        assert row.record is not None
+        where = f"in the save {row.class_save}" if row.class_save else "no saved run"
+        return Choice(f"{CLASS}/{row.record.id}", row.name, _join(*_describe_class(row.record), where))
+    key = find_run_key(run)
+    facts = _describe_run(run)
+    if row.record is not None:
+        facts = _describe_class(row.record)
+    elif row.save is not None:
+        key = key if heading == YOURS and not run.is_open else f"save/{row.save.name}"
+        gone_on = f"gone on to {name_time(run.document['end_us'])}" if row.has_gone_on else ""
+        facts = [f"saved at {name_time(int(row.save.summary['end_us']))}", gone_on, _describe_work(row.save.summary)]
+    note = _join("open now" if run.is_open else "", *facts)
+    since = "" if branch is None or branch.parent is None else _describe_since(run.document, branch)
+    detail = _join(since, *(facts[2:] if since and not row.save and not row.record else facts))
+    return Choice(key, row.name, note, more="" if run.entry is None else run.entry.name, detail=detail)
 
 
-def _name(run: _Run) -> str:
-    scenario = run.document["scenario"]
-    origin = name_origin(run.tag, str(scenario.get("name")), str(scenario.get("title", "")))
-    class_run = to_class_run(run.document)
-    return f"{origin} with {class_run.stamp.name or 'a class'}" if class_run.has_begun else origin
+def _describe_run(run: Run) -> list[str]:
+    """Return its length, what was done in it, its origin, protocol and class, and the day on which it was left."""
+    lent_name = "" if run.tag.save.identity or run.tag.branched_us is None else run.tag.save.name
+    return [
+        name_time(run.document["end_us"]),
+        _describe_work(summarize(run.document)),
+        f"from {lent_name}" if lent_name else "",
+        run.protocol.replace("-", " "),
+        "" if run.record is None else f"with {run.record.name or 'a class'}",
+        "" if run.entry is None else _name_day(run.entry.changed_at),
+    ]
 
 
-def _find_difference(run: _Run, first: _Run) -> str:
-    """Return what tells a run from the rest of its family. Without a tag, it is compared with the first of them."""
-    if find_tag(run.document) is not None or run is first:
-        return describe_difference(run.tag, run.protocol)
-    if run.protocol != first.protocol:
-        return describe_difference(replace(run.tag, is_switched=True), run.protocol)
-    for pair in zip_longest(read(run.document).commands, read(first.document).commands):
-        if pair[0] != pair[1]:
-            return f"differs from {name_time(min(entry.time_us for entry in pair if entry is not None))} on"
-    return ""
+def _describe_since(document: SaveDocument, branch: Branch) -> str:
+    """Return what was done in a future after it had left its parent."""
+    left_us = branch.left_us
+    commands = (entry["command"] for entry in document["commands"][branch.inherited :])
+    bookmarks = sum(bookmark["time_us"] > left_us for bookmark in document.get("bookmarks", ()))
+    return f"since {name_time(left_us)}, {count_commands(commands, bookmarks) or 'only watched'}"
+
+
+def _describe_class(record: ClassRecord) -> list[str]:
+    """Like the report, this counts only the questions that somebody has answered."""
+    answered = sum(any(map(question.get, ("votes", "former_votes", "hands"))) for question in record.questions)
+    return [
+        plural(len(record.members), "student") if record.members else "no phones",
+        plural(answered, "question") if answered else "",
+        "in a plan" if record.parts.get("stage", {}).get("text") else "",
+        _name_day(datetime.fromtimestamp(record.opened_s).astimezone()),
+    ]
+
+
+def _name_day(moment: datetime) -> str:
+    local = moment.astimezone()
+    return f"{local.day} {local:%b}"
 
 
 def _describe_work(summary: Mapping[str, str | int]) -> str:
     """Return what the user has done in a run. A lesson's commands and bookmarks are mostly its own."""
-    return "lesson" if str(summary.get("scenario")).startswith(LESSON) else str(summary.get("done", ""))
+    return "lesson" if holds_lesson(summary) else str(summary.get("done", ""))
 
 
 def _describe_save(entry: SaveEntry, kind: str = "save") -> Choice:

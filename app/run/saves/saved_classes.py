@@ -1,150 +1,129 @@
-"""Finds the classes among the saved runs, and continues them.
-
-A class has several runs: its own network, lessons, and what was undone. Their notes hold the class's id and when each
-run was opened, so the run that was opened last is the class as it is now. Classes of earlier releases have neither, and
-are ordered by the times of their saves.
-"""
+"""Finds the runs that the record of a class refers to, and continues the class in them."""
 
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.base.storage.errors import MissingFile, StorageError, UnknownName
-from app.base.storage.saves import LAST, SaveDocument, Saves
+from app.base.storage.errors import MissingFile, UnknownName
+from app.base.storage.installation import name_command
+from app.base.storage.paths import get_saves
+from app.base.storage.saves import SaveDocument, Saves
 from app.run.bookmarks import Bookmarks
+from app.run.classes.links import find_class, join_class
+from app.run.classes.migration import find_class_of, migrate
+from app.run.classes.record import ClassRecord, check_is_free
 from app.run.payments.gifts import can_get_gift
-from app.run.saves.class_stamp import ClassStamp, read_stamp
-from app.run.saves.last_run import CLASS_NODES, open_session, save_killed
-from app.run.saves.states import get_notes, read_run
+from app.run.saves.last_run import CLASS_NODES, build_document, continue_state, save_killed
+from app.run.saves.starting import build_session
+from app.run.saves.states import SavedState, list_states
 from app.run.session import Session
-from app.run.tag import LESSON, NO_LINK, read_tag
+from app.run.tag import NO_LINK, is_lesson
+from app.run.work import has_commands
 from chain.errors import ChainroomError, CommandRefused, InvalidReplay, InvalidScenario, InvalidTransaction
-from chain.replay import read
 from chain.rules_version import RULES_VERSION
 from chain.scenario import Scenario, apply_settings, build, convert_scenario
-from chain.simulation.commands import RequestCoins, TakeNode
+from chain.simulation.commands import RequestCoins, SubmitTransaction, TakeNode
 from chain.simulation.simulation import Simulation
 from chain.units import Address, Span
 
-
-class ClassRun(NamedTuple):
-    """A saved run of a class."""
-
-    document: SaveDocument
-    stamp: ClassStamp
-
-    @property
-    def class_id(self) -> str:
-        """Empty for classes of earlier releases."""
-        return self.stamp.id
-
-    @property
-    def has_begun(self) -> bool:
-        """Whether anyone has joined, or the teacher has prepared the class."""
-        return self.stamp.is_prepared or self.has_people
-
-    @property
-    def is_lesson(self) -> bool:
-        return str(self.document["scenario"].get("name")).startswith(LESSON)
-
-    @property
-    def has_people(self) -> bool:
-        """Whether anyone has ever joined."""
-        return any(entry["command"]["command"] == "take-node" for entry in self.document["commands"])
+_LANDMARK_BYTES: Final = 8
 
 
-def to_class_run(document: SaveDocument) -> ClassRun:
-    """Return a valid run with what its notes say about its class."""
-    return ClassRun(document, read_stamp(get_notes(document)))
+def name_serve(saves: Saves, *words: str) -> str:
+    """Return a ``serve`` command that finds these saves from any folder."""
+    folder = () if saves.directory == get_saves(None) else ("--saves", str(saves.directory.absolute()))
+    return name_command("serve", *words, *folder)
 
 
-def list_class_runs(saves: Saves) -> list[ClassRun]:
-    """Return the saved runs of classes, latest first. Gives notice of each save that can't be read."""
-    ranked = []
-    for entry in saves.get_entries():
-        if entry.is_shipped:
-            continue
-        try:
-            run = to_class_run(read_run(saves, entry.name))
-        except StorageError as error:
-            saves.on_notice(f"This save is skipped: {error}")
-            continue
-        if run.class_id or run.has_people:
-            end_us = run.document["end_us"] if run.class_id else 0  # copies of one run may have been saved later
-            ranked.append(((run.stamp.opened_s, entry.name == LAST, end_us, entry.changed_at), run))
-    return [run for _, run in sorted(ranked, key=lambda pair: pair[0], reverse=True)]
+def find_landmark(run: Simulation) -> tuple[int, str]:
+    """Return the end of a run's digests, and where that is in those of its saves."""
+    digests = run.history.short_digests
+    return 2 * len(digests), digests[-_LANDMARK_BYTES:].hex()
 
 
-def find_own_network(runs: Sequence[ClassRun], class_id: str) -> ClassRun | None:
-    """Return the latest run of a class that is not a lesson. It has no id if an earlier release saved it."""
-    networks = [run for run in runs if not run.is_lesson]
-    return next((run for wanted in (class_id, "") for run in networks if run.class_id == wanted), None)
+def find_run(states: Sequence[SavedState], record: ClassRecord, run_id: str) -> SavedState | None:
+    """Return the latest save of one of the runs that a class refers to."""
+    found = (state for state in states if state.tag.id == run_id and state.tag.class_id in ("", record.id))
+    return max(found, key=lambda state: (_is_present(state, record), state.tag.revision), default=None)
 
 
-def _identify_class(saves: Saves, session: Session) -> str | None:
-    """Return the id of the class that has begun in a run, or None. It is empty if no save knows it."""
-    stamp = read_stamp(session.get_notes())
-    if not any(isinstance(entry.command, TakeNode) for entry in session.simulation.log):
-        return stamp.id if stamp.is_prepared else None
-    return stamp.id or read_stamp(find_notes(saves, session.simulation)).id
+def _is_present(state: SavedState, record: ClassRecord) -> bool:
+    """Return whether a save has one of a class's runs as far as the class has taken it."""
+    end, digest = record.landmarks.get(state.tag.id, (0, ""))
+    digests = str(state.document["digests"]["short"])
+    return state.tag.id in (record.network, record.lesson) and len(digests) >= end and digests.endswith(digest, 0, end)
+
+
+def find_network(states: Sequence[SavedState], record: ClassRecord) -> SavedState | None:
+    """Return the save of a class's network. If that is gone, the latest of its other networks."""
+    if (network := find_run(states, record, record.network)) is not None:
+        return network
+    others = (state for state in states if not is_lesson(state.document) and find_class_of([record], state.document))
+    return max(others, key=lambda state: state.entry.changed_at, default=None)
+
+
+def find_later(saves: Saves, session: Session, record: ClassRecord) -> SavedState | None:
+    """Return the save from which a class goes on, if another of its networks is behind that.
+
+    It is the lesson that the class is in, or its network, if something was done there that the other one lacks.
+    """
+    states = list_states(saves)
+    if not session.is_lesson and (lesson := find_run(states, record, record.lesson)) is not None:
+        return lesson
+    network = find_run(states, record, record.network)
+    return network if network is not None and is_behind(session, network.document) else None
+
+
+def describe_later(later: Session) -> str:
+    """Return what follows “The class” if it goes on in another run than the requested one."""
+    return f"{'is in a lesson' if later.is_lesson else 'has a later network'}, and continues there"
+
+
+def is_behind(session: Session, network: SaveDocument) -> bool:
+    """Return whether a class would lose something of its network by going on in a live run."""
+    return not (session.is_lesson or has_commands(build_document(session) or {}, network))
+
+
+def has_class_payments(session: Session) -> bool:
+    """Return whether anyone has sent a transaction in a run since a class began in it."""
+    began_us = session.tag.class_us
+    sent_us = (entry.time_us for entry in session.simulation.log if isinstance(entry.command, SubmitTransaction))
+    return began_us is not None and any(time_us >= began_us for time_us in sent_us)
 
 
 def has_other_class(saves: Saves, session: Session, served: Session) -> bool:
-    """Return whether a run has the students or the preparations of another class than the served one."""
-    return _identify_class(saves, session) not in (None, read_stamp(served.get_notes()).id)
-
-
-def open_latest_of_class(saves: Saves, session: Session) -> Session:
-    """Return the run in which a run's class was last, since only that has all its students and answers.
-
-    A run that a class has left before it began is free for a new one. Raises InvalidReplay, StorageError.
-    """
-    begun_id = _identify_class(saves, session)
-    class_id = begun_id or read_stamp(session.get_notes()).id
-    latest = next((run for run in list_class_runs(saves) if run.class_id == class_id), None) if class_id else None
-    if latest is None or read_tag(latest.document).id == session.tag.id:
-        return session
-    if begun_id is None:
-        session.notes = ""
-        return session
-    return continue_class(saves, latest.document, lambda _: None)
-
-
-def find_notes(saves: Saves, simulation: Simulation) -> str:
-    """Return the notes of the saved class that a run without notes is a copy or a branch of, or an empty string."""
-    first = next(entry for entry in simulation.log if isinstance(entry.command, TakeNode))
-    for run in list_class_runs(saves):
-        if run.class_id and run.document["seed"] == simulation.seed and first in read(run.document).commands:
-            return get_notes(run.document)
-    return ""
+    """Return whether a run belongs to another class than the served one."""
+    record = find_class(saves, session)
+    has_people = any(isinstance(entry.command, TakeNode) for entry in session.simulation.log)
+    has_begun = has_people if record is None else record.has_begun
+    return has_begun and session.tag.class_id != served.tag.class_id
 
 
 class ClassRequest(NamedTuple):
     """What a command line says about the class to continue. Empty values match every class."""
 
-    class_id: str = ""
     scenario: Scenario | None = None
     seed: int | None = None
     settings: Sequence[str] = ()
 
-    def count_nodes(self, run: ClassRun) -> int | None:
+    def count_nodes(self, document: SaveDocument) -> int | None:
         """Return how many nodes a class gets with this request, or None if the request is for another class."""
         try:
-            scenario = convert_scenario(run.document["scenario"], run.document["rules_version"])
+            scenario = convert_scenario(document["scenario"], document["rules_version"])
             wanted = apply_settings(scenario, self.settings)
         except ChainroomError:
             return None
         nodes = wanted.network.nodes
-        if nodes < scenario.network.nodes or self.seed not in (None, run.document["seed"]):
+        if nodes < scenario.network.nodes or self.seed not in (None, document["seed"]):
             return None
         if _resize(wanted, scenario) != scenario:
             return None
         if self.scenario is None:
             return nodes
-        if run.document["rules_version"] < RULES_VERSION:  # defaults have changed since, so only names can be compared
+        if document["rules_version"] < RULES_VERSION:  # defaults have changed since, so only names can be compared
             return nodes if self.scenario.name == scenario.name else None
         named = replace(self.scenario, ledger=replace(self.scenario.ledger, chain_id=scenario.ledger.chain_id))
         return max(nodes, named.network.nodes) if _resize(named, scenario) == scenario else None
@@ -155,35 +134,15 @@ def _resize(scenario: Scenario, other: Scenario) -> Scenario:
     return replace(scenario, network=replace(scenario.network, nodes=other.network.nodes))
 
 
-def _find_id(runs: Sequence[ClassRun], wanted: str) -> str:
-    """Return the id of the latest class with this id or name, or else the text itself."""
-    names = {run.class_id: run.stamp.name.casefold() for run in reversed(runs)}  # a class may have been renamed
-    if not wanted or wanted in names:
-        return wanted
-    return next((run.class_id for run in runs if names[run.class_id] == wanted.casefold()), wanted)
-
-
-def find_class(runs: Sequence[ClassRun], request: ClassRequest) -> tuple[ClassRun, int] | None:
-    """Return the latest run of the latest class that matches a request, and the nodes that it needs.
-
-    Raises MissingFile if the request has an id and there is no such class.
-    """
-    passed: set[str] = set()
-    for run in runs:
-        is_candidate = run.class_id == request.class_id if request.class_id else run.has_begun
-        if not is_candidate or run.class_id in passed:
-            continue
-        network = find_own_network(runs, run.class_id) if run.is_lesson else run
-        if (nodes := request.count_nodes(network or run)) is not None:
-            return run, nodes
-        if run.class_id:
-            passed.add(run.class_id)  # its other runs are outdated
-        if request.class_id:
-            raise MissingFile(f"The class {run.class_id} has other settings. Only network.nodes can be raised.")
-    if request.class_id:
-        fact = f"There is no saved class {request.class_id}"
-        raise UnknownName(request.class_id, fact, "Leave out --resume for the latest one.")
-    return None
+def _list_requested(records: Sequence[ClassRecord], wanted: str) -> list[ClassRecord]:
+    """Return the classes that have begun, or else the latest one with an id or a name. Raises UnknownName."""
+    if not wanted:
+        return [record for record in records if record.has_begun]
+    by_name = (record for record in records if record.name.casefold() == wanted.casefold())
+    found = [*(record for record in records if record.id == wanted), *by_name]
+    if not found:
+        raise UnknownName(wanted, f"There is no saved class {wanted}", "Leave out --resume for the latest one.")
+    return found[:1]
 
 
 def size_for_class(scenario: Scenario, settings: Sequence[str]) -> Scenario:
@@ -194,13 +153,23 @@ def size_for_class(scenario: Scenario, settings: Sequence[str]) -> Scenario:
     return scenario
 
 
-def continue_class(saves: Saves, document: SaveDocument, on_progress: Callable[[int], None]) -> Session:
-    """Return a live session at the end of a class's run. Raises InvalidReplay."""
+def continue_class(saves: Saves, record: ClassRecord, state: SavedState, on_progress: Callable[[int], None]) -> Session:
+    """Return a live session for a class at the end of one of its runs. Raises InvalidReplay."""
     try:
-        return open_session(saves, document, None, on_progress, is_class=True)
+        session = continue_state(saves, state, on_progress)
     except InvalidReplay as error:
         text = f"The class can't be continued: {error}. It stays saved; 'serve --class --new' begins a new one."
         raise InvalidReplay(text) from None
+    return seat_class(session, record)
+
+
+def seat_class(session: Session, record: ClassRecord, nodes: int = 0) -> Session:
+    """Return a run that refers to a class, and has its members' nodes and at least so many: this one, or a copy."""
+    needed = max(nodes, 1 + max((member.node for member in record.members), default=0))
+    if needed > session.simulation.world.seat_count:
+        session = grow(session, needed)
+    join_class(session, record)
+    return session
 
 
 def grow(session: Session, count: int, *, adds_seats: bool = False) -> Session:
@@ -212,7 +181,7 @@ def grow(session: Session, count: int, *, adds_seats: bool = False) -> Session:
     run = _rebuild(session.simulation, f"{key}={count}")
     larger = Session(run, session.speed, session.is_playing, bookmarks=Bookmarks(session.bookmarks))
     larger.tag = replace(session.tag.derive(), save=NO_LINK)  # not even its past is that of the save
-    larger.notes = session.notes
+    larger.class_name = session.class_name
     larger.go_live()
     return larger
 
@@ -249,22 +218,38 @@ def open_class(
     class_id: str = "",
     is_named: bool = False,
     is_new: bool = False,
-    runs: Sequence[ClassRun] | None = None,
 ) -> Session:
     """Return a live run: the latest class that matches, with more nodes if the settings ask for them, or a new one.
 
-    With ``is_named``, a class is continued only if it uses this scenario. ``runs`` are those of ``list_class_runs``.
+    With ``is_named``, a class is continued only if it uses this scenario.
 
-    Raises InvalidReplay if the class cannot be continued, InvalidScenario, StorageError.
+    Raises ClassIsOpen, InvalidReplay if the class cannot be continued, InvalidScenario, StorageError.
     """
-    if runs is None:
-        save_killed(saves)
-        runs = list_class_runs(saves)
-    request = ClassRequest(_find_id(runs, class_id), wanted if is_named else None, seed, settings)
-    found = None if is_new else find_class(runs, request)
-    if found is None:
-        return open_session(saves, size_for_class(wanted, settings), seed, on_progress, is_class=True)
-    run, nodes = found
-    session = continue_class(saves, run.document, on_progress)
-    is_growing = (settings or is_named) and nodes > session.simulation.world.seat_count
-    return grow(session, nodes) if is_growing else session
+    save_killed(saves)
+    records = migrate(saves, saves.on_notice, is_teaching=True)
+    request = ClassRequest(wanted if is_named else None, seed, settings)
+    states = list_states(saves)
+    for record in () if is_new else _list_requested(records, class_id):
+        network = find_network(states, record)
+        present = find_run(states, record, record.lesson) or network
+        if present is None:
+            if class_id or not (is_named or settings or seed is not None):
+                return _give_network(saves, record, size_for_class(wanted, settings), seed)
+        elif (nodes := request.count_nodes((network or present).document)) is not None:
+            check_is_free(saves, record)
+            if not _is_present(present, record):
+                gone = f"The latest run of the class {record.title} is no longer saved"
+                saves.on_notice(f"{gone}, so it continues from the save “{present.entry.name}”.")
+            session = continue_class(saves, record, present, on_progress)
+            return seat_class(session, record, nodes if settings or is_named else 0)
+        elif class_id:
+            raise MissingFile(f"The class {record.id} has other settings. Only network.nodes can be raised.")
+    return build_session(size_for_class(wanted, settings), seed, None)
+
+
+def _give_network(saves: Saves, record: ClassRecord, scenario: Scenario, seed: int | None) -> Session:
+    """Return a new network for a class that has no saved run. Raises ClassIsOpen."""
+    check_is_free(saves, record)
+    if record.has_begun:
+        saves.on_notice(f"The class {record.title} has no saved network, so it gets a new one, with new coins.")
+    return seat_class(build_session(scenario, seed, None), record)

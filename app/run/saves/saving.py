@@ -10,7 +10,6 @@ import os
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Final
 
 import msgspec
 from msgspec.structs import replace
@@ -28,18 +27,17 @@ from app.base.storage.saves import (
     fit_name,
     name_file,
 )
-from app.run.saves.journal import PAUSED, RESULT, list_pauses
-from app.run.saves.starting import record_session
-from app.run.saves.states import continues, find_state, get_notes, list_states
+from app.run.destroying import Request, replace_save
+from app.run.saves.journal import list_pauses
+from app.run.saves.starting import read_scheduled, record_session
+from app.run.saves.states import find_state, list_states
 from app.run.session import Session
-from app.run.tag import NO_LINK, NOTES, SaveLink, put_tag, read_tag
+from app.run.tag import NO_LINK, NOTES, SaveLink, pin_tag, put_tag, read_highlight, read_tag
+from app.run.work import PAUSED, RESULT, continues, is_work, name_bookmarks
 from chain.errors import ChainroomError
 from chain.replay import Bookmark, get_format_version, read
 from chain.simulation.commands import CommandEntry
 from chain.units import HOUR, MINUTE
-
-_OF_THE_SAVE: Final = (NOTES, RESULT)
-"""Kinds of highlights that stay with a save when it is replaced, and that a copy lacks."""
 
 
 class _Unchangeable(Exception):
@@ -56,7 +54,9 @@ def link_save(saves: Saves, name: str, document: SaveDocument) -> SaveLink:
     digest = _digest(read(document).bookmarks)
     if not entry.is_automatic:
         return SaveLink(entry.name, entry.identity, digest)
-    run_id = "" if get_notes(document) else read_tag(document).id  # a class may be open, and would write over it
+    tag = read_tag(document)
+    is_class = tag.class_id or read_highlight(document, NOTES)  # it may be open, and would write over the save
+    run_id = "" if is_class else tag.id
     return SaveLink(entry.name, run_id, digest, is_automatic=True)
 
 
@@ -93,7 +93,10 @@ def propose_name(saves: Saves, session: Session) -> str:
     else:
         with suppress(_Unchangeable, StorageError), _hold(saves, link, _record(session)):
             return name
-    return choose_free(name, [LAST, BEFORE, *(entry.name for entry in saves.get_entries())], NAME_LIMIT)
+    taken = [LAST, BEFORE, *(entry.name for entry in saves.get_entries())]
+    while not saves.is_free(free := choose_free(name, taken, NAME_LIMIT)):
+        taken.append(free)
+    return free
 
 
 def save_session(saves: Saves, session: Session, name: str) -> None:
@@ -111,6 +114,7 @@ def save_session(saves: Saves, session: Session, name: str) -> None:
             reason = str(error) or f"A run named {name} already exists"
             raise ExistingFile(f"{reason}. Choose another name.") from None
         session.tag.save = link_save(saves, name, document)
+        session.tag.number = 0
         session.has_unsaved_captions = False
 
 
@@ -122,8 +126,10 @@ def _replace_own(saves: Saves, session: Session, name: str, document: SaveDocume
     with _hold(saves, link, document) as (own_name, saved):
         if own_name != name:  # a copy of its file
             raise _Unchangeable
-        kept = tuple(highlight for highlight in saved.get("highlights", ()) if highlight["kind"] in _OF_THE_SAVE)
-        saves.write(name, document | {"highlights": document["highlights"] + kept}, overwrite=True)
+        kinds = {highlight["kind"] for highlight in document["highlights"]}
+        lacking = (highlight for highlight in saved.get("highlights", ()) if highlight["kind"] not in kinds)
+        kept = tuple(highlight for highlight in lacking if is_work(highlight["kind"]))  # such as results
+        replace_save(saves, name, document | {"highlights": document["highlights"] + kept}, Request.SAVE)
 
 
 def keep_captions(saves: Saves, session: Session) -> str:
@@ -160,16 +166,17 @@ def _change_bookmarks(saves: Saves, link: SaveLink, document: SaveDocument, *, n
         bookmarks = tuple(own for own in read(document).bookmarks if own.time_us <= saved["end_us"] or own in known)
         if bookmarks == known:
             return link
-        changed = saved | _write_bookmarks(bookmarks, read(saved).commands)
+        changed = pin_tag(saved | _write_bookmarks(bookmarks, read(saved).commands), saved)
         if link.is_automatic:  # this is a new state of its run, which may have a named save
             tag = read_tag(saved)
             tag.revision += 1
+            tag.dropped += tuple(sorted(name_bookmarks(known) - name_bookmarks(bookmarks)))
             try:
                 tag.save = tag.save if tag.save.is_automatic else _change_bookmarks(saves, tag.save, changed)
             except _Unchangeable as error:
                 error.report(saves)
             changed = put_tag(changed, tag)
-        saves.write(name, changed, overwrite=True)
+        replace_save(saves, name, changed, Request.EDIT)
         return link_save(saves, name, changed)
 
 
@@ -207,11 +214,12 @@ def _hold(saves: Saves, link: SaveLink, document: SaveDocument) -> Iterator[tupl
     with saves.lock(entry.name):
         try:
             saved = saves.read(entry.name)
-            is_within = read(saved).end_us <= document["end_us"] and continues(document, saved, has_bookmarks=False)
+            is_within = read(saved).end_us <= document["end_us"] and continues(document, saved)
+            has_schedule = {*read_scheduled(saved)} <= {*read_scheduled(document)}
             is_same = link_save(saves, entry.name, saved) == link._replace(name=entry.name)
         except ChainroomError:
             raise _Unchangeable from None
-        if not (is_same and is_within):
+        if not (is_same and is_within and has_schedule):
             raise _Unchangeable(f"The save {entry.name} has been changed elsewhere")
         yield entry.name, saved
 
@@ -225,9 +233,9 @@ def _record(session: Session) -> SaveDocument:
         )
     else:
         document = msgspec.to_builtins(session.replay.document)
-        highlights = tuple(kept for kept in document["highlights"] if kept["kind"] not in (PAUSED, *_OF_THE_SAVE))
+        highlights = tuple(kept for kept in document["highlights"] if kept["kind"] not in (PAUSED, NOTES, RESULT))
         document |= _write_bookmarks(session.bookmarks, session.replay.document.commands) | {"highlights": highlights}
-    return put_tag(document, replace(session.stamp(), home="", save=NO_LINK))  # the file may be given to others
+    return put_tag(document, replace(session.stamp().share(), home="", save=NO_LINK))  # the file may be given to others
 
 
 def _write_bookmarks(bookmarks: Sequence[Bookmark], commands: Sequence[CommandEntry]) -> SaveDocument:

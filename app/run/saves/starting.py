@@ -15,11 +15,11 @@ from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import SaveDocument
 from app.run.bookmarks import Bookmarks
 from app.run.saves.briefs import SCENARIO_BRIEFS
-from app.run.saves.journal import PAUSED, SCHEDULED
 from app.run.session import Session
 from app.run.sharing import is_line, read_line
 from app.run.snapshots.run_cache import skip_ahead
-from app.run.tag import RunTag, is_experiment, read_tag
+from app.run.tag import RunTag, read_tag
+from app.run.work import OWN_FROM, PAUSED, SCHEDULED
 from chain.ledger.parameters import MAINNET
 from chain.randomness import draw_below
 from chain.replay import Replay, RunDocument, record
@@ -42,8 +42,6 @@ NETWORKS: Final = "more networks"
 """The headings of scenarios in lists."""
 FIRST_ID: Final = 2**20
 """Lowest generated chain ID. Real networks use lower ones."""
-OWN_FROM: Final = "own from"
-"""Highlight kind that keeps ``Session.own_from``."""
 
 
 class Source(NamedTuple):
@@ -66,6 +64,8 @@ class Source(NamedTuple):
     """Lifts the limit on the work of ``prepare``, if the user wants to go on with a lesson from a link."""
     is_presented: bool = False
     """Whether it opens as a slide show: paused at its start, and in presenter mode."""
+    title: str = ""
+    """What the list of runs calls it, if that isn't its name."""
 
 
 def build_session(
@@ -86,7 +86,10 @@ def build_session(
         speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
         session = Session(replay.simulation, speed=speed, replay=replay, bookmarks=Bookmarks(replay.document.bookmarks))
         session.own_from = read_own_from(replay.document)
-        session.tag.family = read_tag(document).family
+        saved = read_tag(document).share()
+        session.tag = replace(session.tag, class_id=saved.class_id, class_us=saved.class_us)
+        session.tag.family = saved.family
+        session.tag.parent = saved.id
         session.scheduled = read_scheduled(document)
         for highlight in replay.document.highlights:
             if highlight.kind == PAUSED and highlight.time_us < replay.document.end_us:
@@ -220,7 +223,7 @@ def group_scenarios() -> dict[str, list[str]]:
 
 def find_heading(name: str) -> str:
     """Return the heading under which a packaged scenario is listed."""
-    if is_experiment(name):
+    if _read_all_scenarios()[name].kind:
         return ATTACKS
     return CONTRACTS if _read_all_scenarios()[name].application else NETWORKS
 

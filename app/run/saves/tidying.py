@@ -3,43 +3,71 @@
 ``sessions`` are the open runs, beginning with the one on screen. They follow the change.
 """
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 
 from msgspec.structs import replace
 
 from app.base.storage.errors import ExistingFile
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.saves import LAST, SaveDocument, Saves
+from app.run.destroying import Remains, replace_save
 from app.run.saves.erasing import erase_save
-from app.run.saves.last_run import choose_own, find_save
+from app.run.saves.last_run import choose_own
 from app.run.saves.saving import link_save
-from app.run.saves.states import SavedState, find_own, list_earlier, list_states
+from app.run.saves.states import SavedState, find_own, list_earlier, list_states, read_run
 from app.run.session import Session
-from app.run.tag import NO_LINK, put_tag
+from app.run.tag import NO_LINK, RunTag, put_tag, read_tag
 
 
-def rename_run(saves: Saves, name: str, new_name: str, sessions: Sequence[Session]) -> None:
-    """Rename a save. An automatic one becomes the named save of its run. Raises StorageError."""
+def rename_save(saves: Saves, name: str, new_name: str, sessions: Sequence[Session]) -> None:
+    """Rename a save, and with it the run that belongs to it. Raises StorageError."""
     identity = saves.get_entry(name).identity
-    states = list_states(saves)
-    own = find_own(states, sessions[0].tag.own_id)
-    try:
+    with _explain_taken(new_name):
         saves.rename(name, new_name)
+
+    def rename(tag: RunTag) -> RunTag:
+        if not identity or tag.save.identity != identity:
+            return tag
+        return replace(tag, label=tag.label and new_name, save=tag.save._replace(name=new_name))
+
+    _change_tags(saves, sessions, rename)
+
+
+def rename_run(saves: Saves, document: SaveDocument, name: str, sessions: Sequence[Session]) -> None:
+    """Name a run that has no save, by saving it: so commands know the name too. Raises StorageError."""
+    tag = read_tag(document)
+    with _explain_taken(name):
+        saves.write(name, put_tag(document, replace(tag.share(), home="", save=NO_LINK)))
+    link = link_save(saves, name, document)
+
+    def rename(old: RunTag) -> RunTag:
+        if old.id != tag.id:
+            return old
+        return replace(old, label=name, number=1, save=link)  # a lesson isn't named after its save
+
+    _change_tags(saves, sessions, rename)
+
+
+def _change_tags(saves: Saves, sessions: Sequence[Session], change: Callable[[RunTag], RunTag]) -> None:
+    """Change the tags of the open runs, and of each run's latest state, which ``last`` and another save may have."""
+    for session in sessions:
+        session.tag = change(session.tag)
+    automatic = [state for state in list_states(saves) if state.entry.is_automatic]
+    latest = {state.tag.id: state.tag.revision for state in reversed(automatic)}
+    for state in automatic:
+        if change(state.tag) != state.tag and state.tag.revision == latest[state.tag.id]:
+            with saves.lock(state.entry.name):
+                saved = read_run(saves, state.entry.name)
+                changed = put_tag(saved, change(read_tag(saved)))
+                replace_save(saves, state.entry.name, changed, Remains(), saved_s=state.entry.changed_at.timestamp())
+
+
+@contextmanager
+def _explain_taken(name: str) -> Iterator[None]:
+    try:
+        yield
     except ExistingFile:
-        raise ExistingFile(f"A run named {new_name} already exists. Choose another name.") from None
-    for session in sessions:
-        if identity and session.tag.save.identity == identity:
-            session.tag.save = session.tag.save._replace(name=new_name)
-    if (state := _find_automatic(states, name)) is None:
-        return
-    for earlier in _list_others(states, state):
-        saves.delete(earlier)
-    link = link_save(saves, new_name, state.document)
-    for session in sessions:
-        if state.tag.id in (session.tag.id, session.tag.save.identity):
-            session.tag.save = link
-    if state is own:  # the way back must not depend on a named save, which a replay may write over
-        find_save(saves, put_tag(state.document, replace(state.tag, save=link)))
-    _remember_own(saves, own)
+        raise ExistingFile(f"A run named {name} already exists. Choose another name.") from None
 
 
 def delete_run(saves: Saves, name: str, sessions: Sequence[Session]) -> str:
@@ -56,7 +84,7 @@ def delete_run(saves: Saves, name: str, sessions: Sequence[Session]) -> str:
     for earlier in _list_others(states, state):
         erase_save(saves, earlier)
     if state is not own:
-        _remember_own(saves, own)
+        _remember_own(saves, own, sessions[0])
     return state.tag.id
 
 
@@ -68,7 +96,7 @@ def _list_others(states: Sequence[SavedState], state: SavedState) -> list[str]:
     return [earlier.entry.name for earlier in list_earlier(states, state.document) if earlier is not state]
 
 
-def _remember_own(saves: Saves, own: SavedState | None) -> None:
-    """The last run says which is the user's own. If it is gone, the own run takes its place."""
-    if own is not None and not saves.is_own(LAST):
+def _remember_own(saves: Saves, own: SavedState | None, shown: Session) -> None:
+    """The last run says which is the user's own. If it goes during a visit, the own run takes its place."""
+    if own is not None and shown.tag.is_visit and not saves.is_own(LAST):
         choose_own(saves, own.tag.id)

@@ -7,6 +7,7 @@ holds its keys under a password. After an import, they are in ``class-keys.json`
 import json
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
+from itertools import chain, count
 from pathlib import Path
 from typing import Final
 
@@ -19,8 +20,10 @@ from app.base.storage.errors import DamagedFile, WrongPassword
 from app.base.storage.passwords import check_password
 from app.base.storage.paths import get_home
 from app.base.storage.saves import CLASS_TABLE, NAME_LIMIT, SaveDocument, Saves, check_name, open_save_file
-from app.run.saves.saved_classes import find_own_network, list_class_runs, to_class_run
-from app.run.saves.states import read_run
+from app.run.classes.record import ClassRecord
+from app.run.saves.saved_classes import find_network, find_run
+from app.run.saves.states import list_states, read_run
+from app.run.saves.transfer import export_save, import_save
 from app.server.authentication import Authenticator
 from chain.replay import read
 from chain.simulation.commands import TakeNode
@@ -31,8 +34,8 @@ from chain.wallet.secret import Secret
 KEYS: Final = FileKind("list of class keys", format=1, begins_anew=True)
 FILE_NAME: Final = "class-keys.json"
 _TABLE: Final = "keys"
-_NETWORK: Final = " network"
-"""Ends the name of the save with a class's own network, if the class was exported during a lesson."""
+_RUNS: Final = ("network", "lesson")
+"""The present runs of a class, which an export has unless they are its own run. Their saves' names end in this."""
 
 
 class ClassKeys:
@@ -87,18 +90,31 @@ class ClassKeys:
 
 
 def export_class(
-    saves: Saves, name: str, target: Path, keys: ClassKeys, password: Secret[str], *, overwrite: bool
+    saves: Saves,
+    name: str,
+    target: Path,
+    record: ClassRecord,
+    keys: ClassKeys,
+    password: Secret[str],
+    *,
+    overwrite: bool,
 ) -> tuple[Path, int]:
-    """Write a class with its keys to a file. Return the file and the number of keys. Raises StorageError."""
+    """Write a save to a file, with the record, the present runs and the keys of its class.
+
+    Return the file and the number of keys. Raises StorageError.
+    """
     check_password(password)
-    run = to_class_run(read_run(saves, name))
-    network = find_own_network(list_class_runs(saves), run.class_id) if run.is_lesson else None
-    documents = [run.document] if network is None else [run.document, network.document]
-    found = {keys.find(owner.name, owner.address) for document in documents for owner in _list_owners(document)}
-    texts = sorted(key.hex() for key in found if key is not None)
+    states = list_states(saves)
+    present = zip(_RUNS, (find_network(states, record), find_run(states, record, record.lesson)), strict=True)
+    name = saves.get_entry(name).name
+    runs = {part: state.document for part, state in present if state is not None and state.entry.name != name}
+    documents = [read_run(saves, name), *runs.values()]
+    people = {(owner.name, owner.address) for document in documents for owner in _list_owners(document)}
+    people.update((member.first_name, member.address) for member in record.members)
+    texts = sorted({key.hex() for person in people if (key := keys.find(*person)) is not None})
     vault = encryption.close_box(Secret(json.dumps(texts)), NO_PASSPHRASE, password, encryption.MODERATE)
-    content = {"keys": vault, "network": network and network.document}
-    return saves.export(name, target, overwrite=overwrite, more={CLASS_TABLE: {"1": content}}), len(texts)
+    more = {CLASS_TABLE: {"1": {"keys": vault, **runs}}}
+    return export_save(saves, name, target, record, overwrite=overwrite, more=more), len(texts)
 
 
 def import_class(
@@ -106,18 +122,17 @@ def import_class(
 ) -> str:
     """Import a file of ``export_class``, and return the name of its save. Raises StorageError, InvalidReplay."""
     content = get_document(open_save_file(source), CLASS_TABLE) or {}
-    network = content.get("network")
-    if network is not None:
-        read(network)
+    runs = {part: content[part] for part in _RUNS if content.get(part) is not None}
+    for document in runs.values():
+        read(document)
     carried = _open_keys(content.get("keys"), password, source)
     name = saves.choose_name(source) if name is None else check_name(name)
     keys.add(carried)  # first, so that the class is never here without them
-    saves.import_file(source, name, overwrite=overwrite)
-    if network is not None:
-        taken = {entry.name for entry in saves.get_entries()}
-        stem = name[: NAME_LIMIT - len(_NETWORK) - 4] + _NETWORK
-        names = (stem, *(f"{stem} {number}" for number in range(2, len(taken) + 2)))
-        saves.write(next(free for free in names if free not in taken), network)
+    import_save(saves, source, name, overwrite=overwrite)
+    for part, document in runs.items():
+        stem = f"{name[: NAME_LIMIT - len(part) - 5].rstrip()} {part}"
+        names = chain([stem], (f"{stem} {number}" for number in count(2)))
+        saves.write(next(filter(saves.is_free, names)), document)
     return name
 
 

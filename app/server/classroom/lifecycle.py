@@ -3,17 +3,19 @@
 import asyncio
 from contextlib import suppress
 
-from app.base.storage.saves import Saves
+from app.base.storage.database import get_lock_path
+from app.base.storage.errors import StorageError
+from app.run.classes.migration import migrate
+from app.run.classes.record import get_hold_path
+from app.run.destroying import Request, erase_file
 from app.run.saves.class_files import erase_files, find_class_files
-from app.run.saves.last_run import CLASS_NODES, build_document
-from app.run.saves.saved_classes import list_class_runs
-from app.run.saves.starting import build_session, read_shipped_scenario
+from app.run.saves.last_run import build_document
+from app.run.saves.saved_classes import name_serve
 from app.run.session import Session
 from app.server.classroom.controls import SavedClass
-from app.server.classroom.room import Classroom, name_serve
-from app.server.classroom.steps import load_own_run
+from app.server.classroom.room import Classroom
+from app.server.classroom.steps import build_network, load_own_run
 from chain.errors import ChainroomError
-from chain.scenario import apply_settings
 
 
 def invite_class(room: Classroom, *, is_resumed: bool = False) -> None:
@@ -21,14 +23,18 @@ def invite_class(room: Classroom, *, is_resumed: bool = False) -> None:
     if not (is_resumed or room.members.get_first_names()):
         room.controls.has_own_tokens = True
     saves = room.host.saves
-    runs = list_class_runs(Saves(saves.directory, on_notice=lambda _: None))  # damaged ones have been reported
-    room.rank_after(max((run.stamp.opened_s for run in runs), default=0.0))
-    others: dict[str, SavedClass] = {}
-    for run in runs:
-        if run.has_begun and run.class_id not in ("", room.id, *others):
-            command = name_serve(saves, "--class", *room.options, "--resume", run.class_id)
-            others[run.class_id] = SavedClass(name=run.stamp.name, opened_s=run.stamp.opened_s, command=command)
-    room.other_classes = [*others.values()]
+    others = [record for record in migrate(saves, lambda _: None) if record.id != room.id]
+    room.keeper.is_saved = True  # its code and its link are about to be shown
+    room.keeper.open_after(max((record.opened_s for record in others), default=0.0))
+    room.other_classes = [
+        SavedClass(
+            name=record.name,
+            opened_s=record.opened_s,
+            command=name_serve(saves, "--class", *room.options, "--resume", record.id),
+        )
+        for record in others
+        if record.has_begun
+    ]
 
 
 def set_ended(room: Classroom, is_ended: bool) -> None:
@@ -40,9 +46,10 @@ def set_ended(room: Classroom, is_ended: bool) -> None:
 
 async def begin_class(room: Classroom, name: str) -> None:
     """Save the class, and replace it with a new one. Raises CommandRefused, StorageError."""
-    session = await asyncio.to_thread(_build_network, room.host.world.seat_count)
+    session = await asyncio.to_thread(build_network, room.host.world.seat_count)
     await room.host.leave()
     _replace_class(room, session, name)
+    await room.host.store()
 
 
 async def delete_class(room: Classroom) -> None:
@@ -51,27 +58,24 @@ async def delete_class(room: Classroom) -> None:
     Raises CommandRefused and StorageError. The class is then still open, so that the teacher can try again.
     """
     host = room.host
-    session = await asyncio.to_thread(_build_network, host.world.seat_count)
+    session = await asyncio.to_thread(build_network, host.world.seat_count)
     known = [host.session]
     if room.members.is_early:
         with suppress(ChainroomError):
             known.append(await load_own_run(room))
     await host.finish_writing()  # no await from here on, or the class could be written again
     host.check_present()
+    host.release_journal()
     runs = filter(None, map(build_document, known))
     files = find_class_files(host.saves, room.id, runs, is_early=room.members.is_early)
     room.members.keys.remove(files.addresses)
     erase_files(host.saves, files.paths)
     room.poll_voters.store({})
-    host.discard_journal()
+    host.session.given_up = Request.DELETE
+    room.keeper.close()
+    with suppress(StorageError):
+        erase_file(get_lock_path(get_hold_path(host.saves, room.id)))
     _replace_class(room, session, "")
-
-
-def _build_network(node_count: int) -> Session:
-    from app.server.rpc.chains import give_chain_id  # slow import
-
-    scenario = apply_settings(read_shipped_scenario("class"), [f"network.nodes={max(CLASS_NODES, node_count)}"])
-    return build_session(give_chain_id(scenario), None, None)
 
 
 def _replace_class(room: Classroom, session: Session, name: str) -> None:

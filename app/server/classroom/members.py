@@ -8,7 +8,7 @@ own (``World.get_used_node``). For keys, see keys.py.
 import hmac
 import re
 from collections import Counter
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from typing import Any, Final, NamedTuple
 
@@ -17,6 +17,7 @@ from msgspec.structs import replace
 from app.base.formatting import plural
 from app.run.blocks.heads import get_node_head
 from app.run.blocks.index import get_index
+from app.run.classes.record import ClassRecord, Member
 from app.run.payments.gifts import can_get_gift, get_settled
 from app.run.saves.journal import NotStored
 from app.run.session import Session
@@ -26,7 +27,6 @@ from app.server.classroom.keys import ClassKeys
 from app.server.classroom.lessons import has_staged_blocks
 from app.server.classroom.names import are_confusable, check_name, check_scripts, tidy_name
 from app.server.classroom.naming import WaitingRoom, generate_name
-from app.server.classroom.notes import Notes
 from app.server.host import SessionHost
 from app.server.join_codes import UNKNOWN_MACHINE, JoinCodes, Machine
 from chain.adversary.selfish_mining import Selfish
@@ -89,28 +89,54 @@ def _find_absentee(people: list[Absentee], name: str) -> Absentee | None:
     return next((one for one in people if are_confusable(name, one.name) or are_confusable(name, one.first_name)), None)
 
 
+def seat_members(session: Session, members: Sequence[Member]) -> None:
+    """Give the members of a class their nodes in a run, with coins if they are new there. All others leave it."""
+    there = session.simulation.world.tables
+    addresses = {member.node: member.address for member in members}
+    for node, owner in there.owners.items():
+        if addresses.get(node) != owner.address:
+            session.submit(LeaveNode(node))
+    owners = [TakeNode(member.node, member.name, member.address) for member in members]
+    if all(there.owners.get(owner.node) == owner for owner in owners):
+        return
+    gives_coins = not has_staged_blocks(session.simulation)
+    joined = [TakeNode(member.node, member.first_name, member.address) for member in members]
+    for owner in (*joined, *owners):  # first the names they joined with, so that two never share one
+        is_new = owner.node not in there.owners
+        if is_new or there.owners[owner.node] != owner:
+            session.submit(owner)
+        if is_new and gives_coins and not _has_been_here(session, Address(owner.address)):
+            _send_gift(session, owner.node, Address(owner.address))
+
+
 class Members:
     """The participants in a host's run."""
 
-    def __init__(self, host: SessionHost, access: Authenticator, notes: Notes, controls: Controls) -> None:
+    def __init__(self, host: SessionHost, access: Authenticator, record: ClassRecord, controls: Controls) -> None:
         self.host = host
         self._controls = controls
         self._access = access
         self.keys = ClassKeys(access, host.saves.on_notice)
-        self._salt = notes.salt
-        self._devices = notes.devices
+        self._salt = record.salt
+        self._devices = dict(record.devices)
         """Identifies the device from which each owner joined. It can join again if the response was lost."""
         self._names: tuple[object, dict[bytes, str]] = (None, {})
         self._checked_block: BlockRecord | None = None
-        self._wallets = self._guess_wallets() if notes.wallets is None else set(notes.wallets)
+        self._wallets = self._guess_wallets() if record.wallets is None else set(record.wallets)
         self.codes = JoinCodes(access, controls, self._salt)
         self.waiting = WaitingRoom()
         self.is_early = not self._salt
         """Whether the class began in a release that gave it no id."""
 
     def build_notes(self) -> dict[str, Any]:
-        """Return the fields of ``Notes`` that are about the participants."""
-        return {"devices": self._devices, "salt": self._salt, "wallets": sorted(self._wallets)}
+        """Return the fields of the class's record that are about the participants."""
+        return {"members": self.list_all(), "devices": self._devices, "wallets": sorted(self._wallets)}
+
+    def list_all(self) -> list[Member]:
+        """Return those who have a seat."""
+        first_names = self.get_first_names()
+        owners = self.host.world.tables.owners.values()
+        return [Member(owner.node, owner.name, first_names[owner.address], owner.address) for owner in owners]
 
     def find_seat(self, code: str, name: str, machine: Machine = UNKNOWN_MACHINE, device: str = "") -> Seat:
         """Return a participant's own seat, or a free one for a newcomer. Raises CommandRefused and InvalidInput."""
@@ -399,20 +425,3 @@ class Members:
         if owner is None:
             raise CommandRefused("command/node", "This person has already left the class.")
         return owner
-
-    def carry_over(self, session: Session) -> None:
-        """Give all participants their nodes in another run, with coins if they are new there."""
-        owners = self.host.world.tables.owners
-        there = session.simulation.world.tables
-        gives_coins = not has_staged_blocks(session.simulation)
-        for node, owner in there.owners.items():
-            if node not in owners or owners[node].address != owner.address:  # has left since
-                session.submit(LeaveNode(node))
-        joined = {node: replace(owner, name=self.get_first_names()[owner.address]) for node, owner in owners.items()}
-        for names in (joined, owners):  # first the names they joined with, so that two never share one
-            for node, owner in names.items():
-                is_new = node not in there.owners
-                if is_new or there.owners[node] != owner:
-                    session.submit(owner)
-                if is_new and gives_coins and not _has_been_here(session, owner.address):
-                    _send_gift(session, node, owner.address)

@@ -1,7 +1,7 @@
 """Questions for a class, with the answers of its participants. Closed questions are kept with their votes.
 
 Who chose what in an anonymous question is known only in memory, so that people can change their answers. Files get the
-counts, and poll_voters.py who has voted.
+counts, and app/run/classes/poll_voters.py who has voted.
 """
 
 import time
@@ -10,7 +10,8 @@ from typing import Any
 
 from pydantic import BaseModel, Field
 
-from app.server.classroom.poll_voters import Voters
+from app.base.storage.errors import DamagedFile
+from app.run.classes.poll_voters import Voters
 from chain.errors import CommandRefused
 
 
@@ -49,6 +50,13 @@ class ClassQuestion(BaseModel):
     """Deadline on the server's monotonic clock; None without a limit."""
     why: str = Field(default="", exclude=True)
     """The text for ``reveal``."""
+    is_recovered: bool = Field(default=False, exclude=True)
+    """Whether it has come back from an older save, and so was asked before the others, whatever its number."""
+
+    @property
+    def position(self) -> tuple[bool, int]:
+        """Sorts questions in the order in which they were asked."""
+        return not self.is_recovered, self.number
 
     @property
     def is_anonymous(self) -> bool:
@@ -121,9 +129,13 @@ class ClassQuestion(BaseModel):
 class ClassQuestions:
     """The questions of a class: the one that the pages show, and all others."""
 
-    def __init__(self, saved: ClassQuestion | None, closed: Iterable[ClassQuestion] = ()) -> None:
-        self.current = saved
-        self._closed = [*closed]
+    def __init__(self, current: dict[str, Any] | None, closed: Iterable[dict[str, Any]] = ()) -> None:
+        """Take what ``build_notes`` has returned. Raises DamagedFile."""
+        try:
+            saved = self.current = ClassQuestion.model_validate(current) if current else None
+            self._closed = [*map(ClassQuestion.model_validate, closed)]
+        except ValueError:
+            raise DamagedFile("The questions of this class can't be read. Its file stays as it is.") from None
         if saved is None:
             return
         saved.number = saved.number or 1  # earlier releases didn't count
@@ -148,9 +160,10 @@ class ClassQuestions:
         return note
 
     def list_poll_voters(self) -> Voters:
-        """Return who has voted in the anonymous questions that can still take votes."""
-        polls = (question for question in self.list_all() if question.is_anonymous and question.right is None)
-        return {poll.number: voters for poll in polls if (voters := poll.list_voters())}
+        """Return who has voted in the current question, if it is anonymous and can still take votes."""
+        poll = self.current
+        is_open = poll is not None and poll.is_anonymous and poll.right is None
+        return {poll.number: voters} if poll is not None and is_open and (voters := poll.list_voters()) else {}
 
     def restore_poll_voters(self, voters: Voters) -> None:
         """Take what ``list_poll_voters`` returned before a restart."""
@@ -160,7 +173,7 @@ class ClassQuestions:
 
     def list_all(self) -> list[ClassQuestion]:
         """Return the questions in the order in which they were asked."""
-        return sorted(filter(None, (*self._closed, self.current)), key=lambda question: question.number)
+        return sorted(filter(None, (*self._closed, self.current)), key=lambda question: question.position)
 
     def get(self, number: int) -> ClassQuestion:
         """Return a question by its number. Raises CommandRefused."""
@@ -177,7 +190,7 @@ class ClassQuestions:
         """Return the last time before that the class has voted on the same question and answers."""
         for other in reversed(self.list_all()):
             is_same = other.ask == question.ask and other.answers == question.answers
-            if is_same and other.number < question.number and any(other.count_votes()):
+            if is_same and other.position < question.position and any(other.count_votes()):
                 return other
         return None
 

@@ -1,5 +1,6 @@
 """The report of a class: its questions with their votes, and each participant's results, as HTML or CSV."""
 
+from datetime import date
 from html import escape
 from typing import Final
 
@@ -64,7 +65,8 @@ async def build_report_page(room: Classroom) -> str:
     """Return a page that needs no other file."""
     world, columns = await _find_network(room)
     plan = get_plan(room)
-    title = escape(plan.title if plan else "Class report")
+    title = escape(": ".join(filter(None, [room.controls.name, plan.title if plan else "Class report"])))
+    today = date.today()
     questions = _list_answered(room)
     marked = {question.number for question in list_marked(room)}
     steps = list_judged(room)
@@ -72,6 +74,7 @@ async def build_report_page(room: Classroom) -> str:
     ended_us = find_game_end(world)
     unmarked = len(questions) - len(marked)
     summary = [
+        f"Report of {today.day} {today:%B %Y}.",
         f"{plural(len(results), 'participant')}.",
         describe_class_score(room),
         f"{plural(unmarked, 'question has', 'questions have')} no points." if unmarked else "",

@@ -1,42 +1,39 @@
 """A class on one network: its participants, questions and lesson, and the runs that it moves between."""
 
 import asyncio
-import json
-import secrets
 import sys
 import time
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any, Final, TypeVar, cast
 
+from msgspec.structs import replace
 from pydantic import BaseModel
 
 from app.base.formatting import format_clock
 from app.base.storage.errors import MissingFile
-from app.base.storage.installation import name_command
-from app.base.storage.paths import get_saves
-from app.base.storage.saves import Saves
 from app.course.runs import get_lesson_name, get_student
 from app.run.attacks import describe_attack, get_beginning
+from app.run.classes.poll_voters import PollVoters
+from app.run.classes.record import ClassRecord
 from app.run.commands.given_commands import iter_commands
 from app.run.saves.last_run import CLASS_NODES, continue_document
-from app.run.saves.saved_classes import find_notes, grow
+from app.run.saves.saved_classes import grow, name_serve
 from app.run.session import Session
 from app.server.authentication import Authenticator
 from app.server.classroom.bait import Bait, Drill
 from app.server.classroom.controls import Absentee, Controls, SavedClass
+from app.server.classroom.keeping import RecordKeeper
 from app.server.classroom.lessons import LessonFollower, LessonNotes, needs_seats
-from app.server.classroom.members import Members
+from app.server.classroom.members import Members, seat_members
 from app.server.classroom.mining import MiningGame
-from app.server.classroom.notes import list_asked, read_notes
-from app.server.classroom.poll_voters import PollVoters
 from app.server.classroom.pools import PoolNotes
 from app.server.classroom.progress import ClassProgress
 from app.server.classroom.questions import ClassQuestion, ClassQuestions
 from app.server.host import SessionHost
 from chain.errors import ChainroomError, CommandRefused
 from chain.replay import Bookmark
-from chain.simulation.commands import Command, MineBlock, TakeNode, TurnByzantine
+from chain.simulation.commands import Command, MineBlock, TurnByzantine
 from chain.units import SECOND, TimeUs
 
 MORE_NODES: Final = 20
@@ -71,12 +68,6 @@ def _has_undone(bookmark: Bookmark, end_us: int) -> bool:
     return bookmark.values.get(UNDONE) == end_us or bookmark.note == f"{RELEASED_UNDONE}{format_clock(end_us)}."
 
 
-def name_serve(saves: Saves, *words: str) -> str:
-    """Return a ``serve`` command that finds these saves from any folder."""
-    folder = () if saves.directory == get_saves(None) else ("--saves", str(saves.directory.absolute()))
-    return name_command("serve", *words, *folder)
-
-
 class Classroom:
     """The class in a host's run."""
 
@@ -93,8 +84,12 @@ class Classroom:
         self._load()
 
     def _load(self) -> None:
-        """Set all that belongs to one class, from the notes of the host's run."""
+        """Set all that belongs to one class, from the record that the host's run refers to. Raises StorageError."""
         host = self.host
+        if host.keeper is not None:
+            host.keeper.close()
+        self.keeper = host.keeper = RecordKeeper(host)
+        record = self.keeper.record
         self.shown: int | None = None
         """Node of the participant whose page the projector shows."""
         self._notice = "", 0.0  # for all participants, and the time until which it is shown
@@ -104,29 +99,22 @@ class Classroom:
         self.refused: dict[int, str] = {}
         """Why each owner's last action was refused."""
         self._known: tuple[object, dict[object, Any]] = (None, {})
-        notes = read_notes(host.session.get_notes())
-        self.questions = ClassQuestions(notes.question, notes.closed_questions)
-        host.session.speed = notes.speed or host.session.speed
-        has_begun = any(isinstance(entry.command, TakeNode) for entry in host.session.simulation.log)
-        if has_begun and not notes.id:
-            notes = read_notes(find_notes(host.saves, host.session.simulation)).model_copy(
-                update={"devices": notes.devices}
-            )
-        self.id = notes.id or secrets.token_hex(4)
+        self.questions = ClassQuestions(record.question, record.closed_questions)
+        host.session.speed = record.speed or host.session.speed
+        self.id = record.id
         """Identifies the class in ``serve --class --resume``."""
-        if not (notes.id or has_begun):
-            notes.salt = self.id
         self.poll_voters = PollVoters(host.saves.directory, self.id)
         self.questions.restore_poll_voters(self.poll_voters.stored)
-        self._opened_s = notes.opened_s
-        self._saved_parts = notes.parts
         self._parts: dict[str, BaseModel] = {}
         self.controls = self.keep("controls", Controls)
         self.drill = self.keep("drill", Drill)
-        self.members = Members(host, self._access, notes, self.controls)
+        self.members = Members(host, self._access, record, self.controls)
+        if self.keeper.is_saved:
+            seat_members(host.session, record.members)
         self.mining = MiningGame(host, self.members, self.keep("pools", PoolNotes))
         self.codes = self.members.codes
         self.lessons = LessonFollower(host, self.keep("lesson", LessonNotes))
+        self.keeper.follow(self._build_record)
         self._attach(host.session)
         host.on_tick = self._follow
         self._follow()
@@ -159,13 +147,13 @@ class Classroom:
         return present & owners.keys()
 
     def keep(self, name: str, model: type[M]) -> M:
-        """Return the part of the notes with this name: always the same object, at first with the model's defaults.
+        """Return the part of the record with this name: always the same object, at first with the model's defaults.
 
         Change it in place, and await ``host.store()``. It then survives restarts, lessons and going back in time.
         """
         if name not in self._parts:
             try:
-                self._parts[name] = model.model_validate(self._saved_parts.get(name, {}))
+                self._parts[name] = model.model_validate(self.keeper.record.parts.get(name, {}))
             except ValueError:  # damaged
                 self._parts[name] = model()
         return cast(M, self._parts[name])
@@ -178,39 +166,24 @@ class Classroom:
         self.members.repeat_lost_gifts()
 
     def _attach(self, session: Session) -> None:
-        """Make a run the class's latest one, even if this computer's clock is behind."""
-        self._opened_s = max(time.time(), self._opened_s + 0.001)
-        session.notes = self
+        self.keeper.enter(session)
         session.tag.is_visit = session.is_lesson or session.replay is not None
-
-    def rank_after(self, opened_s: float) -> None:
-        """Make this class later than one that was opened at a time."""
-        self._opened_s = max(self._opened_s, opened_s + 0.001)
 
     def replace_class(self, session: Session) -> None:
         """Continue with the class of another run. Nothing of the present one carries over."""
-        self.host.session.notes = self.build_notes()
         self.controls.is_ended = True  # for requests that are under way
         self.host.open(session)
         self._load()
 
-    def build_notes(self) -> str:
-        """Return the state of the class that is not part of the run, as JSON."""
+    def _build_record(self, record: ClassRecord) -> ClassRecord:
         parts = {name: part.model_dump(mode="json") for name, part in self._parts.items()}
-        return json.dumps(
-            {
-                **self.questions.build_notes(),
-                "speed": self.host.session.speed,
-                "id": self.id,
-                "opened_s": self._opened_s,
-                **self.members.build_notes(),
-                "parts": self._saved_parts | parts,
-            }
+        return replace(
+            record,
+            speed=self.host.session.speed,
+            parts=record.parts | parts,
+            **self.questions.build_notes(),
+            **self.members.build_notes(),
         )
-
-    def knows_questions(self, session: Session) -> bool:
-        """Return whether the class has all questions of a run. It may have been continued from an earlier save."""
-        return list_asked(session.get_notes()) <= list_asked(self.build_notes())
 
     def name_command(self, *more: str) -> str:
         """Return the command that continues this class as it is now."""
@@ -281,7 +254,7 @@ class Classroom:
         """Answer the question, which must be ``ask`` if given. Raises CommandRefused."""
         self.questions.vote(node, answer, ask)
         self.poll_voters.store(self.questions.list_poll_voters())
-        await self.host.store()
+        await self.host.store(has_run=False)
 
     # Other runs ------------------------------------------------------------------------------------------------------
 
@@ -367,7 +340,7 @@ class Classroom:
     def open(self, session: Session, notice: str) -> None:
         """Continue with another run, in which all participants keep their nodes."""
         session.tag.home = self.host.session.tag.own_id
-        self.members.carry_over(session)
+        seat_members(session, self.members.list_all())
         self._attach(session)
         self.host.open(session)
         self.mining.restart()

@@ -1,7 +1,6 @@
 """Starts and ends a class's lesson. Students press the button of personal steps, and the teacher all others."""
 
 import asyncio
-import sys
 from typing import Final
 
 from msgspec.structs import replace
@@ -13,8 +12,10 @@ from app.course.lesson import Lesson, Question, Step, choose_rules, fill_lesson
 from app.course.runs import build_start, get_lesson_name
 from app.course.view import describe_step
 from app.course.wording import Reader
-from app.run.saves.last_run import continue_document
-from app.run.saves.saved_classes import find_own_network, list_class_runs
+from app.run.saves.last_run import CLASS_NODES, continue_state
+from app.run.saves.saved_classes import find_network
+from app.run.saves.starting import build_session, read_shipped_scenario
+from app.run.saves.states import list_states
 from app.run.session import Session
 from app.server.classroom.lessons import LeftLesson, has_staged_blocks, is_led_by_teacher, keeps_network
 from app.server.classroom.progress import ClassProgress
@@ -23,6 +24,7 @@ from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
 from app.web.page_run import Values
 from chain.errors import CommandRefused
+from chain.scenario import apply_settings
 
 FAST: Final = 20
 """Speed of lessons that would take too long in real time. In others, people on phones need the time."""
@@ -114,20 +116,34 @@ async def load_own_run(room: Classroom) -> Session:
         return room.host.session
     if room.lessons.own is not None:
         return room.lessons.own
-    saved = find_own_network(list_class_runs(room.host.saves), room.id)  # the server has restarted during the lesson
+    saves = room.host.saves
+    saved = find_network(list_states(saves), room.keeper.record)  # the server has restarted during the lesson
     if saved is None:
         raise MissingFile("There is no saved run of the class's own network.")
-    return await asyncio.to_thread(continue_document, saved.document, lambda _: None, sys.maxsize)
+    return await asyncio.to_thread(continue_state, saves, saved, lambda _: None)
 
 
 async def end_lesson(room: Classroom) -> None:
-    """Return to the class's own run, where it left off. Raises CommandRefused, MissingFile."""
+    """Return to the class's own run, where it left off. Raises CommandRefused."""
     if room.get_progress() is None:
         raise CommandRefused("session/lesson", "There is no lesson to end.")
-    own = await load_own_run(room)
+    try:
+        own = await load_own_run(room)
+        coins = "Your coins and payments are back"
+    except MissingFile:  # it has been deleted, or the class began in a lesson
+        own = await asyncio.to_thread(build_network, room.host.world.seat_count)
+        coins = "The class has a new network, with new coins"
     room.questions.close()
     room.lessons.own = None
-    await room.return_to(own, "The lesson is over. Your coins and payments are back.")
+    await room.return_to(own, f"The lesson is over. {coins}.")
+
+
+def build_network(node_count: int) -> Session:
+    """Return a new network for a class, with at least so many nodes."""
+    from app.server.rpc.chains import give_chain_id  # slow import
+
+    scenario = apply_settings(read_shipped_scenario("class"), [f"network.nodes={max(CLASS_NODES, node_count)}"])
+    return build_session(give_chain_id(scenario), None, None)
 
 
 def find_done(room: Classroom) -> set[int]:

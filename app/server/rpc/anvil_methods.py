@@ -13,6 +13,7 @@ from typing import Any, Final
 from msgspec import Raw, convert
 from msgspec.json import encode
 
+from app.run.destroying import Request
 from app.run.faults.syntax import parse_fault, write_fault
 from app.run.protocols.presentation import get_presentation
 from app.run.session import Session
@@ -101,8 +102,8 @@ async def _go_back(caller: Caller, at_us: int, build: Callable[[bool], Simulatio
     session = left.branch(build(bool(service.keys)))
     session.parent = None
     session.is_playing = True
-    host.open(session)
-    await host.settle()
+    host.open(session, Request.REVERT if service.keys else None)
+    await host.store()  # a class takes its seats there
     service.begin()
 
 
@@ -117,7 +118,9 @@ async def _reset(caller: Caller, options: Table | None = None) -> bool:
     service.snapshots = {}
     service.skipped_s = 0
     service.instance = token_bytes(32)
-    await _go_back(caller, 0, lambda _: service.build_genesis())
+    run = service.host.session.simulation  # a class may have moved into another network since the server started
+    build = service.build_genesis if service.keys else partial(Simulation, run.world.setup, run.scenario)
+    await _go_back(caller, 0, lambda _: build())
     await service.set_first_base_fee()
     return True
 

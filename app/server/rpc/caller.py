@@ -15,6 +15,7 @@ from secrets import token_bytes
 from typing import Any, Final, NamedTuple, TypeVar
 
 from app.run.blocks.heads import get_node_tip
+from app.run.destroying import Request
 from app.run.engine_thread import run_in_turns
 from app.run.faults.liveness import get_interval_us
 from app.run.session import SLICE_EVENTS, Session
@@ -132,7 +133,7 @@ class Service:
         """Continue at the end of a run that is unrelated to the present one."""
         session.go_live()
         session.is_playing = True
-        self.host.open(session)
+        self.host.open(session, Request.REVERT)
         self.lineage = object()
         self.begin()
 

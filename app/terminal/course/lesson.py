@@ -34,6 +34,7 @@ from app.terminal.course.questions import (
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
 from app.terminal.shell.forms import Dialog, Form
 from app.terminal.shell.program import Program
+from app.terminal.widgets.workers import start_worker
 from chain.units import SECOND
 
 JUST_BEGUN_US: Final = 5 * SECOND
@@ -273,7 +274,7 @@ def _undo(app: Program, attempt: Attempt) -> None:
             begins.pop()  # the clock may have run on after the previous step
         session.seek(max((begin for begin in begins if begin < session.cursor_us - JUST_BEGUN_US), default=begins[0]))
         session.is_playing = False
-        app.run_worker(app.branch(), exclusive=True, group="open")
+        start_worker(app, app.branch, exclusive=True, group="open")
 
 
 # All lessons -----------------------------------------------------------------------------------------------------

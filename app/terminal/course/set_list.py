@@ -6,7 +6,6 @@ from typing import Final
 
 from app.base.background import IS_POSSIBLE
 from app.base.models import Choice
-from app.base.storage.atomic import SHARED_MODE, write_whole
 from app.base.text import clean
 from app.course.catalogue import trust_lesson
 from app.course.history import read_attempts
@@ -17,6 +16,7 @@ from app.course.runs import get_student
 from app.course.saving import save_lesson
 from app.course.sets import LessonSet, SetView, build_set, describe_set, resume_set
 from app.course.students import read_student
+from app.run.destroying import Request, write_file
 from app.run.saves.starting import Source
 from app.terminal.course.attempt import get_attempt
 from app.terminal.course.lesson import continue_lesson, open_lesson, show_course
@@ -121,5 +121,5 @@ def _is_on_screen(app: Program, lesson: Lesson, student: str) -> bool:
 def _hand_in(app: Program, lesson_set: LessonSet, student: str) -> None:
     name, content = build_set_hand_in(app.saves, lesson_set, student)
     path = app.saves.directory / name
-    write_whole(path, content, mode=SHARED_MODE)
+    write_file(path, content, Request.SAVE)
     app.show_notice(f"Hand in this file: {path}", lasts_s=60)

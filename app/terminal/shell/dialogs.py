@@ -144,8 +144,9 @@ class ChoiceDialog(Dialog):
         title_cells = _measure_titles(found)
         options = []
         for choice in found:
+            line = self.build_line(choice, title_cells) + gap
             is_disabled = not choice.key or not choice.is_possible
-            options.append(Option(_build_line(choice, title_cells) + gap, id=choice.key or None, disabled=is_disabled))
+            options.append(Option(line, id=choice.key or None, disabled=is_disabled))
         self._found = found
         self._list.set_options(options)
         best = found[0]
@@ -153,6 +154,12 @@ class ChoiceDialog(Dialog):
             self._in_full.update(clean(f"{best.title}: {best.note}", 400))
         else:
             self._list.action_first()
+
+    def build_line(self, choice: Choice, title_cells: int) -> Content:
+        """Return how a heading or a choice is drawn."""
+        if not choice.key:
+            return Content.styled(f"── {choice.title} ", "$muted")
+        return Content.assemble(fit(clean(choice.title), title_cells), "  ", (clean(choice.note, 120), "dim"))
 
     def find(self, text: str) -> list[Choice]:
         """Return the lines that have every word of a text, the best first."""
@@ -219,12 +226,6 @@ def _measure_titles(choices: Sequence[Choice]) -> int:
     return min(longest_title, max(TITLE_CELLS, LINE_CELLS - longest_note))
 
 
-def _build_line(choice: Choice, title_cells: int) -> Content:
-    if not choice.key:
-        return Content.styled(f"── {choice.title} ", "$muted")
-    return Content.assemble(fit(clean(choice.title), title_cells), "  ", (clean(choice.note, 120), "dim"))
-
-
 class TextDialog(Dialog):
     """A text to read, copy or save; with ``act``, a text to type or paste, and ``others`` as more buttons.
 
@@ -286,7 +287,7 @@ def build_save_dialog(
     def write(values: Values) -> None:
         dialog.app.show_notice(message.format(write_text(values["path"], read())))
 
-    lead = f"{lead} Existing files are never overwritten. On this computer, only your account can read the new file."
+    lead = f"{lead} Existing files are never overwritten. On this computer, only you can read the new file."
     field = Field("path", "file", str(propose_path(file_name)))
     read = Secret(text).reveal if isinstance(text, str) else text
     dialog = Dialog(Form(title="Write to a file", lead=lead.lstrip(), fields=[field], button="Write", act=write))

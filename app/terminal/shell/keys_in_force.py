@@ -99,7 +99,7 @@ def resolve_commands(
     """
     homes = {binding.id: node for node in list_nodes(screen) for binding in list_bindings(node)}
     scopes = {spec.scope: homes[spec.id] for spec in COMMANDS if spec.id in homes}
-    items = _list_items(screen, selected) if KINDS.keys() & homes.keys() else []
+    items = _list_items(screen, selected)
     app = cast("Program", screen.app)
     return [
         _resolve(spec, scopes[spec.scope], bindings, app.find_obstacle(screen, spec.id, _find_item(spec.id, items)))
@@ -107,6 +107,12 @@ def resolve_commands(
         if spec.scope in scopes and app.offers(spec.id)
         if spec.scope in GLOBAL or spec.id not in KINDS or _find_item(spec.id, items)
     ]
+
+
+def find_target(screen: Screen[Any], command_id: str) -> Entity | None:
+    """Return the item that a command acts on, which is the one for which the menu has offered it."""
+    selected = screen.get_focused_entity() if hasattr(screen, "get_focused_entity") else None
+    return _find_item(command_id, _list_items(screen, selected))
 
 
 def _list_items(screen: Screen[Any], selected: Entity | None) -> list[Entity]:

@@ -49,6 +49,7 @@ from app.terminal.widgets.internals import (
     remove_notification,
 )
 from app.terminal.widgets.keys import link_keys
+from app.terminal.widgets.workers import start_worker
 from chain.errors import ChainroomError, InvalidReplay, RuleBroken
 from chain.units import Address
 
@@ -331,6 +332,14 @@ class Program(BaseApp):
         """Continue from the moment under the cursor."""
 
     @abstractmethod
+    async def branch_before(self, kept: int, label: str) -> bool:
+        """Start another future that has only so many of the commands. Return whether it has begun."""
+
+    @abstractmethod
+    def list_unsaved(self) -> "list[Session]":
+        """Return the open runs, besides the one on screen, that may have no save."""
+
+    @abstractmethod
     async def switch_future(self, session: "Session") -> None:
         """Switch to another future and pause this one."""
 
@@ -366,13 +375,13 @@ class Program(BaseApp):
         A coroutine cancels the previous one.
         """
         if iscoroutinefunction(ask):
-            self.run_worker(self._wait_for(ask(*given)), exclusive=True, group="ask")
+            start_worker(self, partial(self._wait_for, partial(ask, *given)), exclusive=True, group="ask")
         else:
             self.attempt(lambda: ask(*given))
 
-    async def _wait_for(self, flow: Awaitable[object]) -> None:
+    async def _wait_for(self, flow: Callable[[], Awaitable[object]]) -> None:
         try:
-            await flow
+            await flow()
         except ChainroomError as error:
             self.report(error)
         self.show()

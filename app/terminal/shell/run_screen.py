@@ -31,6 +31,7 @@ from app.terminal.widgets.invitation_bar import InvitationBar
 from app.terminal.widgets.key_hints import Hint, KeyHints
 from app.terminal.widgets.phase import Phased
 from app.terminal.widgets.transport_bar import TransportBar
+from app.terminal.widgets.workers import start_worker
 
 if TYPE_CHECKING:
     from app.run.session import Session
@@ -264,7 +265,7 @@ class RunScreen(Phased, BaseScreen):
 
     def action_branch(self) -> None:
         """Branch from this moment, in the background."""
-        self.app.run_worker(self.app.branch(), exclusive=True, group="open")
+        start_worker(self.app, self.app.branch, exclusive=True, group="open")
 
     # Actions: things -------------------------------------------------------------------------------------------------
 

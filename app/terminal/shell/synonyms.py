@@ -8,18 +8,19 @@ from typing import Final
 SYNONYMS: Final = {
     # The clock and the run
     "Pause / play": "pause, play, stop, resume, continue, freeze, unpause, start, halt, stop the clock, stop time",
-    "Step back": "undo, rewind, past, previous event",
+    "Step back": "rewind, past, go back, previous event, undo",
     "Step": "next event, advance, forward, tick",
     "Slower": "slow motion, slow, too fast, decelerate, decrease speed",
     "Faster": "fast forward, fast, hurry, skip ahead, too slow, quicker, increase speed, make faster",
     "Go to now": "live, present, latest, catch up, now",
     "Go to the start": "beginning, first moment, genesis",
-    "Go to a moment": "timeline, time travel, seek, jump to time, forks, reorgs",
+    "Go to a moment": "go back, go back in time, timeline, time travel, seek, jump to time, forks, reorgs",
     "Next caption": "slide, slide show, clicker, page down",
     "Bookmark": "mark, favourite, favorite, pin, caption, write a caption, annotate, note, new slide",
     "Copy this moment": "share, link, url, permalink, share the run, send to a friend",
     "Branch here": "what if, alternative, clone, duplicate, undo, fork the run",
-    "Futures": "branches, other run, switch branch, race",
+    "Undo this payment": "undo, reverse, refund, mistake, wrong recipient, unsend",
+    "Futures": "branches, tree, other run, switch branch, race",
     "A hundred futures": "monte carlo, probability, odds, chance, predict, forecast",
     "Try another consensus": "protocol, algorithm, switch consensus, change consensus, switch protocol, "
     "change protocol, race, pow, pos",

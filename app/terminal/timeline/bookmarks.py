@@ -237,5 +237,5 @@ def _find_payments(app: WalletProgram) -> list[TimelineEntry]:
     return [
         TimelineEntry(payment.time_us, "payment", describe_payment(payment, holders))
         for account in app.wallets.accounts
-        for payment in app.payments.compute_account(account.address).payments
+        for payment in app.payments.compute_account(account.address).list_payments()
     ]

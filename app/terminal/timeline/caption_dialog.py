@@ -11,6 +11,7 @@ from app.run.session import Session
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
 from app.terminal.timeline.locations import PAGES, can_show, find_location
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.workers import start_worker
 from app.timeline.locations import Location, put_location, read_location
 from app.timeline.slides import find_index, is_caption, list_slides
 from chain.replay import Bookmark
@@ -36,7 +37,7 @@ def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, at_
     def keep() -> None:
         if session.bookmarks != before and not app.is_following and (name := keep_captions(app.saves, session)):
             app.show_notice(f"The change is saved in {name}.")
-            app.run_worker(app.write_journal())  # at once, or after a crash the run would not know its save
+            start_worker(app, app.write_journal)  # at once, or after a crash the run would not know its save
 
     def close(_: object) -> None:
         app.attempt(keep)

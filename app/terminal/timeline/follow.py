@@ -20,6 +20,7 @@ from app.run.faults.liveness import get_interval_us
 from app.run.payments.transaction_view import Submission, find_submission
 from app.run.reasons import Outage
 from app.run.session import Session
+from app.terminal.shell.keys_in_force import find_target
 from app.terminal.shell.panels import Pace
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.network.network import GLOW_S
@@ -319,8 +320,7 @@ def follow_signed(app: WalletProgram, transaction: Hash) -> bool:
 def follow_selected(app: WalletProgram) -> None:
     """Follow the selected transaction, or else the user's latest one, or else the latest of the run."""
     session = app.run_shown
-    entity = app.screen.get_focused_entity() if isinstance(app.screen, RunScreen) else None
-    if entity is not None and entity.kind == "transaction":
+    if (entity := find_target(app.screen, "thing.follow")) is not None:
         follow_transaction(app, Hash(entity.key))
         return
     account = app.account

@@ -12,9 +12,10 @@ from app.run.faults.healing import heal
 from app.run.payments.signing_warnings import IRREVERSIBLE
 from app.run.saves.saving import save_session
 from app.run.saves.starting import DEFAULT_SCENARIO, Source
+from app.run.saves.states import find_own, list_states
 from app.run.session import Session
 from app.terminal.shell.accessibility import takes_letters
-from app.terminal.shell.keys_in_force import find_key
+from app.terminal.shell.keys_in_force import describe_way, find_key
 from app.terminal.shell.own_run import adopt
 from app.terminal.timeline.bookmarks import build_share_dialog
 from app.terminal.timeline.follow import FollowPage, follow_transaction
@@ -53,6 +54,13 @@ CLICKER: Final = get_command(NEXT).key
 PAST: Final = "You are looking at the past."
 
 
+def _is_from_own_network(app: WalletProgram) -> bool:
+    """Return whether the story on screen was made in the user's own run, and not on a visit."""
+    tag = app.run_shown.tag
+    own = find_own(list_states(app.saves), tag.own_id)
+    return own is None or own.tag.family == tag.family
+
+
 class TourGuide:
     """The tour on the home screen and on a payment's page. There, enter takes its offer and escape ends it."""
 
@@ -79,10 +87,15 @@ class TourGuide:
         self.take()
 
     def restart(self) -> None:
-        """Offer the first step again, in a new network, since the tour reads its progress from the run."""
+        """Offer the first step again, in a new network, since the tour reads its progress from the run.
+
+        For someone who has used their own network, the tour is a visit.
+        """
         self._remember("story", "")
         self._remember("tour", "on")
-        self._app.open_run(Source("scenario", DEFAULT_SCENARIO))
+        session = self._app.run_shown
+        has_network = session.tag.is_visit or bool(session.simulation.log or session.bookmarks or session.tag.class_id)
+        self._app.open_run(Source("scenario", DEFAULT_SCENARIO, is_visit=has_network))
 
     def follow_run(self) -> None:
         """Find the scene, and stop the clock if it is one to look at."""
@@ -262,8 +275,11 @@ class TourGuide:
         app = self._app
         self._remember("tour", "over")
         await app.push_screen_wait(build_share_dialog(app))
-        await adopt(app)
-        app.run_shown.is_playing = True
+        if _is_from_own_network(app):
+            await adopt(app)
+            app.run_shown.is_playing = True
+        else:
+            app.show_notice(f"The tour is over. Press {describe_way(app, 'run.own')} to return to your network.")
         if app.wallets.throwaway is not None and await app.push_screen_wait(build_last_card()) == "keep":
             await make_wallet(app)
 

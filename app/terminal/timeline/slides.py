@@ -1,6 +1,7 @@
 """The slide show in the terminal: the clicker's keys, and the screen of each caption."""
 
 import asyncio
+from functools import partial
 from typing import Final
 
 from app.base.commands import get_command, list_directions
@@ -9,6 +10,7 @@ from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.timeline.locations import PAGES, name_screen, show_location
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.workers import start_worker
 from app.timeline.locations import Location, read_location
 from app.timeline.slides import find_slide, go_to_slide, has_slides, is_watched, step_back, step_on
 from chain.replay import Bookmark
@@ -87,7 +89,7 @@ class SlideShow:
         """Start going to the caption's screen, if that has changed or the user has asked for it."""
         self._is_asked |= is_asked
         if (location := self._take_change()) is not None:
-            self._app.run_worker(self._show(location))
+            start_worker(self._app, partial(self._show, location))
 
     async def catch_up(self) -> None:
         """Go to the caption's screen, if it has changed."""

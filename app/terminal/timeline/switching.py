@@ -48,7 +48,7 @@ def _check_own(app: WalletProgram) -> None:
     if session.is_lesson:
         way = describe_way(app, "run.own")
         raise ChainroomError(f"A lesson keeps its protocol. Press {way} to return to your own network first.")
-    if app.is_following or not isinstance(session.notes, str):
+    if app.is_following or session.is_served:
         raise ChainroomError("Others share this run, so its protocol stays as it is.")
 
 
@@ -107,7 +107,7 @@ async def replay_under(app: WalletProgram, protocol: str) -> None:
         session.is_playing = was_playing
     app.action_go(app.get_view_name())  # open pages show blocks of this run
     other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
-    other.tag = session.tag.derive(is_switched=True)
+    other.tag = session.tag.derive(branched_us=session.now_us, is_switched=True)
     other.bookmarks.replace_all(session.bookmarks)
     if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
         other.own_from = 0

@@ -40,6 +40,7 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
 from app.terminal.wallet_dialogs.widgets import Lines, Span
+from app.terminal.widgets.workers import start_worker
 from app.views.wallet.batch_payments import parse_payments
 from app.views.wallet.multisig_proposals import (
     MultisigProposal,
@@ -118,7 +119,7 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> None:
             f"The clock is stopped, so the payment waits. Press {describe_way(app, 'run.pause')} to start it."
         )
     elif app.payments.session.is_lesson:
-        app.run_worker(_watch_spread(app, signed))
+        start_worker(app, partial(_watch_spread, app, signed))
 
 
 async def _watch_spread(app: WalletProgram, signed: SignedTransaction) -> None:
@@ -171,7 +172,7 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
     if hindrance := app.payments.find_hindrance(account):
         raise ChainroomError(hindrance)
 
-    def read(text: str) -> PaymentRequest:
+    def read(text: str) -> tuple[PaymentRequest, Sequence[str]]:
         reading = parse_payments(text, lambda name: form.read_recipient(name, "f3")[0], app.ledger)
         if reading.problems or not reading.payments:
             if reading.bad_line:
@@ -181,7 +182,7 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
             app.show_notice("\n".join(reading.notes), "warning")
         action = build_action(reading.payments)
         choice = app.payments.get_fees(account, action)[form.fees.cursor]
-        return PaymentRequest(action, f"{len(reading.payments)} recipients", choice)
+        return PaymentRequest(action, f"{len(reading.payments)} recipients", choice), reading.warnings
 
     def pick(_: Values) -> None:
         app.push_screen(RecipientDialog(form.recipients, app.ledger), take)
@@ -200,13 +201,22 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         dialog = TextDialog(
             title="Pay several at once", lead=lead, text=form.several, button="Review", act=read, others=[names]
         )
-        request: PaymentRequest | None = await app.push_screen_wait(dialog)
+        answer: tuple[PaymentRequest, Sequence[str]] | None = await app.push_screen_wait(dialog)
         form.several = dialog.area.text
-        if request is None:
+        if answer is None:
             return
+        request, warnings = answer
+        if warnings and not await app.push_screen_wait(_build_warning_dialog(warnings)):
+            continue
         if await pay(request) or app.unfinished != unfinished:  # a partially signed payment is in the menu
             form.several = ""
             return
+
+
+def _build_warning_dialog(warnings: Sequence[str]) -> Dialog:
+    """Return a dialog with the warnings about a list; it returns True to go on to the review."""
+    fields = [Static(f"▲ {clean(warning, 600)}", classes="lead", markup=False) for warning in warnings]
+    return Dialog(Form(title="Is this what you meant?", lead="", fields=fields, button="Review", act=lambda _: True))
 
 
 async def pay_later(app: WalletProgram, form: SendForm) -> None:

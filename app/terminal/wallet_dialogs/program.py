@@ -17,7 +17,6 @@ from app.terminal.shell.program import Program
 if TYPE_CHECKING:
     from app.base.storage.accounts import WalletAccount
     from app.base.storage.keystore import Keystore
-    from app.run.payments.payment import Payment
     from app.run.payments.signing_warnings import Preview
     from app.terminal.shell.view import View
     from app.views.wallet.payments import Payments
@@ -42,9 +41,6 @@ class ContractLookup(Protocol):
 
     def name_code(self, action: "Call | Create") -> str:
         """Return the name of the called or created contract; empty if unknown."""
-
-    def list_token_payments(self, owner: "Address") -> "list[Payment]":
-        """Return the token transfers from and to an account, as the wallet's node sees them, newest first."""
 
 
 class WalletProgram(Program):

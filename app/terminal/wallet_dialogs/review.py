@@ -13,9 +13,10 @@ from app.base.formatting import format_coins, format_count, group_address
 from app.base.models import Tone
 from app.base.text import clean
 from app.run.address_holders import has_ethereum_addresses
-from app.run.contracts.tokens import Token, read_transfer
+from app.run.blocks.movements import read_transfer
 from app.run.payments.action_words import describe_action
 from app.run.payments.signing_warnings import Preview
+from app.run.payments.tokens import Token
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.widgets import Line, Span

@@ -279,7 +279,10 @@ class SendForm(Vertical):
         fee = format_fee(choice.fee, ledger)
         if holding := request.holding:
             left = holding.spendable - paid
-            kept, given = (holding.token.write(amount) for amount in (left, paid))
+            assert self._account is not None
+            assert isinstance(request.payment, Transfer)
+            arriving = paid and self.app.payments.count_arriving(self._account.address, holding.token, request.payment)
+            kept, given = (holding.token.write(amount) for amount in (left, arriving))
             fee = f"{fee} {COIN_SYMBOL}"
         else:
             left = balance.confirmed - balance.outgoing + balance.incoming - paid - choice.fee
@@ -317,7 +320,7 @@ class SendForm(Vertical):
             return self._read_tokens(recipient, name, number, holding), ""
         except OtherUnit as error:
             way = " Press ↓ in the amount for a list." if self.holdings else ""
-            return None, f"✖ This account has no {error.unit}.{way}"
+            return None, f"✖ This account has no {error.unit} to pay with.{way}"
         except ChainroomError as error:
             return None, f"✖ {explain_mistake(error, 24)}"
 

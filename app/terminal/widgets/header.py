@@ -17,7 +17,7 @@ _NARROW: Final = 100
 """Below this width, time and heights are abbreviated."""
 _NARROWEST: Final = 72
 """Below this width, the state is only a glyph, and the run has no name."""
-_RUN_CELLS: Final = 24
+_RUN_CELLS: Final = 32
 _LEAST_RUN_CELLS: Final = 7
 _MAIN_FACTS: Final = 3
 """So many facts matter more than the heights in words, unless the window is narrow."""

@@ -10,7 +10,7 @@ from app.run.advice import get_advice
 from app.run.blocks.heads import get_canonical, name_block
 from app.run.blocks.index import get_index
 from app.run.faults.liveness import get_interval_us
-from app.run.payments.transaction_words import describe_deed, describe_reason, describe_why, name_reason
+from app.run.payments.transaction_words import describe_deed, describe_reason, describe_why, has_no_effect, name_reason
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import describe_role, get_presentation
 from app.timeline.follow.journey import Journey, Stage, estimate_final_us
@@ -43,7 +43,7 @@ class Captioner:
         is_spreading = journey.stage in (Stage.SIGNED, Stage.SPREADING, Stage.BLOCK)
         if self.view.obstacle is not None and not is_spreading:
             return self._describe_obstacle(self.view.obstacle)
-        if self.view.has_failed:
+        if has_no_effect(self.view):
             return self._describe_failure()
         if journey.block is None:
             return (self._describe_signed, self._describe_spreading, self._describe_waiting)[journey.stage]()
@@ -161,7 +161,8 @@ class Captioner:
 
     def _describe_failure(self) -> Caption:
         news = f"It is in block #{self.view.height}. {describe_why(self.view)}"
-        lesson = "Whatever a failed call has changed is undone, but the nodes did the work."
+        undone = "Whatever a failed call has changed is undone" if self.view.has_failed else "No tokens have moved"
+        lesson = f"{undone}, but the nodes did the work."
         return Caption("Failed", "bad", news, lesson, (self._read_fee(),))
 
     def _describe_fork(self, block: BlockRecord) -> str:

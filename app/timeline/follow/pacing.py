@@ -96,5 +96,5 @@ class Pacer:
 
 def is_shared(session: Session) -> bool:
     """Return whether other people depend on the clock, as in a class."""
-    is_class = bool(session.simulation.world.tables.owners) or not isinstance(session.notes, str)
+    is_class = bool(session.simulation.world.tables.owners) or session.is_served
     return is_class or session.send is not None

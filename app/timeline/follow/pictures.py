@@ -15,7 +15,7 @@ from app.run.blocks.heads import get_canonical, get_node_finalized, list_node_he
 from app.run.blocks.tree import build_intake, build_tree, list_followers
 from app.run.payments.action_words import describe_action
 from app.run.payments.transaction_view import TransactionView, TransactionViews
-from app.run.payments.transaction_words import name_cancelled
+from app.run.payments.transaction_words import find_token_payment, has_no_effect, name_cancelled
 from app.timeline.follow.journey import Journey, Stage, measure_wave
 from app.timeline.follow.wording import get_wording, name_stages
 from app.views.network.map import MAX_FLIGHTS, MAX_TRAILS, NetworkPresenter, build_pulses, iter_hops
@@ -46,6 +46,9 @@ def build_heading(holders: Holders, view: TransactionView) -> Heading:
     signed = view.signed
     if cancelled := name_cancelled(view, holders):
         return Heading(holders.describe(signed.sender), f"cancel {cancelled}", "", "", signed.id.hex())
+    if payment := find_token_payment(view):
+        recipient = holders.describe(payment.other)
+        return Heading(holders.describe(signed.sender), recipient, str(payment.tokens), "", signed.id.hex())
     action = signed.transaction.action
     phrase = describe_action(action, holders)
     is_payment = bool(action.get_payments())
@@ -69,7 +72,7 @@ def build_stops(world: World, journey: Journey) -> tuple[RailStop, ...]:
         time = f"+{format_span(start_us - signed_us)}" if start_us is not None and start_us > signed_us else ""
         if journey.dead_end and stage == journey.stage + 1:
             stops.append(RailStop(journey.dead_end, "failed"))
-        elif stage is Stage.BLOCK and journey.view.has_failed:
+        elif stage is Stage.BLOCK and has_no_effect(journey.view):
             stops.append(RailStop("failed", "failed", time))
         elif stage > reached or (stage is Stage.SPREADING and journey.view.nodes_reached == 1):
             stops.append(RailStop(name, "ahead"))

@@ -11,15 +11,18 @@ from app.base.formatting import format_amount, format_bytes, format_clock, forma
 from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
 from app.base.text import clean
 from app.run.address_holders import HolderKind, Holders
+from app.run.blocks.earnings import find_earning
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import Selection, get_index
 from app.run.blocks.known_chain import KnownChain
+from app.run.blocks.movements import read_transfer
 from app.run.contracts.contracts import Deployed, get_deployed, get_library
-from app.run.contracts.tokens import get_token
 from app.run.payments.action_words import describe_action
 from app.run.payments.income import Income, list_income
 from app.run.payments.income_words import INCOME_MARKS, describe_income, explain_income, name_income
 from app.run.payments.payment import Payment, format_change, format_signed, read_payment
+from app.run.payments.token_payments import find_signed_payment
+from app.run.payments.tokens import get_token
 from app.run.payments.transaction_view import TransactionViews
 from app.run.payments.transaction_words import STATE_MARKS
 from app.views.explorer.contract_tables import build_contract_fields, build_contract_tables
@@ -53,7 +56,7 @@ def build_address_page(simulation: Simulation, holders: Holders, address: Addres
     holder = holders.get(address)
     views = TransactionViews(world, at_us)
     payments = index.get_history(address, at_us, views.head)
-    history = _History(payments, list_income(views.known, address))
+    history = _History(payments, list_income(views, address))
     blocks = index.get_proposed(address, at_us)
     is_used = bool(history) or index.is_used(address, at_us)
     contract = get_deployed(world, address, at_us, get_library(), holders)
@@ -164,7 +167,7 @@ _REWARDS: Final = Explanation(
     "Rewards",
     "ledger/subsidy",
     (),
-    "Subsidies and tips from its blocks on the canonical branch. Stale blocks pay nothing.",
+    "What the canonical branch has paid for its blocks: subsidies and tips, and under GHOST the rewards for uncles.",
 )
 _PAYMENTS: Final = Explanation(
     "Payments", "", (), "All transactions that involve the address and were submitted by this moment."
@@ -240,8 +243,11 @@ def _build_history(views: TransactionViews, holders: Holders, address: Address, 
         if isinstance(record, Income):
             return _build_income_row(record, holders)
         view = views.get(record)
-        mark, tone = STATE_MARKS[view.state]
-        side = _get_side(holders, read_payment(view, address))
+        payment = read_payment(view, address)
+        if not payment.amount:
+            payment = find_signed_payment(view, address) or payment
+        mark, tone = STATE_MARKS[payment.state]
+        side = _get_side(holders, payment)
         outside = "waiting" if view.is_waiting else view.state
         return (
             Cell(mark, tone),
@@ -296,8 +302,9 @@ class _Side(NamedTuple):
 
 
 def _get_side(holders: Holders, payment: Payment) -> _Side:
-    phrase = describe_action(payment.action, holders)
-    is_payment = bool(payment.action.get_payments())
+    action = (payment.tokens and read_transfer(payment.action)) or payment.action
+    phrase = describe_action(action, holders)
+    is_payment = bool(action.get_payments())
     note = clean(payment.memo if is_payment else phrase.note, 60)
     amount = format_change(payment, holders.ledger, 4)
     if payment.is_own:
@@ -319,18 +326,18 @@ _MINED_COLUMNS: Final = (
 
 def _build_mined(world: World, blocks: list[BlockRecord], at_us: TimeUs) -> Table[BlockRecord]:
     """Return the address's blocks, newest first."""
+    known = KnownChain(world, at_us)
 
     def build_row(record: BlockRecord) -> tuple[Cell, ...]:
         status = get_block_status(world, record, at_us)
-        execution = world.ledger.execution(record.hash)
-        earned = format_amount(execution.subsidy + execution.tips, world.setup.ledger, 4)
-        reward = earned if status.confirmations else "–"
+        earning = find_earning(known, record)
+        reward = format_amount(earning.amount, world.setup.ledger, 4) if earning else "–"
         return (
             Cell(status.glyph, status.tone),
             Cell(f"#{record.height}"),
             Cell(shorten_hash(record.hash)),
             Cell(format_clock(record.published_us), "muted"),
-            Cell(reward, "good" if status.confirmations else "stale"),
+            Cell(reward, "good" if earning else "stale"),
             Cell(status.words, status.tone),
         )
 

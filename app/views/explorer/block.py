@@ -23,10 +23,13 @@ from app.base.formatting import (
     plural,
     shorten_hash,
 )
-from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
+from app.base.models import Cell, Column, Explanation, NamedValue, Table
 from app.run.address_holders import Holders
+from app.run.blocks.credits import read_block_reward
+from app.run.blocks.earnings import describe_earning, find_earning, find_reward_status
 from app.run.blocks.heads import get_canonical, get_finalized, name_block
 from app.run.blocks.index import get_block, get_index
+from app.run.blocks.known_chain import KnownChain
 from app.run.payments.action_words import describe_action
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_making, get_presentation
@@ -280,7 +283,7 @@ def build_block_fields(world: World, holders: Holders, record: BlockRecord, at_u
         NamedValue("height", "height", format_count(header.height)),
         *_build_proof_fields(world, record),
         *_build_origin_fields(world, holders, record),
-        *_build_money_fields(world, record, status),
+        *_build_money_fields(world, record, at_us),
         *_build_space_fields(world, record),
         NamedValue("transactions-root", "tx root", header.transactions_root.hex(), "muted"),
         NamedValue("receipts-root", "receipts root", header.receipts_root.hex(), "muted"),
@@ -396,7 +399,7 @@ def _build_origin_fields(world: World, holders: Holders, record: BlockRecord) ->
 # Rewards, gas and fees -------------------------------------------------------------------------------------------
 
 
-def _build_money_fields(world: World, record: BlockRecord, status: BlockStatus) -> list[NamedValue]:
+def _build_money_fields(world: World, record: BlockRecord, at_us: TimeUs) -> list[NamedValue]:
     ledger = world.setup.ledger
     if record.parent is None:
         allocated = sum(world.setup.allocations.values())
@@ -411,17 +414,32 @@ def _build_money_fields(world: World, record: BlockRecord, status: BlockStatus) 
         ("next halving", f"at #{(record.height // interval + 1) * interval}"),
     )
     text = "The subsidy consists of new coins, and halves at fixed heights. Senders pay the tips."
-    why = Explanation("What the proposer earned", "ledger/subsidy", numbers, text)
-    tone: Tone = "good" if status.confirmations else "stale"
-    note = f"{format_amount(execution.subsidy, ledger)} new + {format_amount(execution.tips, ledger, 4)} tips"
-    if not status.confirmations:
-        note = "lost with the block" if status.state == "stale" else "if the block stays"
+    known = KnownChain(world, at_us)
+    why = Explanation("The block's reward", "ledger/subsidy", numbers, f"{describe_earning(known, record)} {text}")
     return [
-        NamedValue(
-            "reward", "reward", format_coins(execution.subsidy + execution.tips, ledger), tone, note=note, why=why
-        ),
+        _build_reward(known, record)._replace(why=why),
         NamedValue("burned", "burned", burned, "warning", note="base fees, destroyed", why=why),
     ]
+
+
+def _build_reward(known: KnownChain, record: BlockRecord) -> NamedValue:
+    """Return what a block has earned, or else what it would earn on the chain."""
+    ledger = known.world.setup.ledger
+    earning = find_earning(known, record)
+    credit = earning or read_block_reward(known.world, record)
+    match find_reward_status(known, record):
+        case "on chain":
+            new = format_amount(credit.amount - credit.fees, ledger)
+            note = f"{new} new + {format_amount(credit.fees, ledger, 4)} tips"
+        case "uncle":
+            note = f"as an uncle in #{credit.block.height}"
+        case "possible uncle":
+            note = "unpaid; an uncle may get a part"
+        case "unpaid":
+            note = "lost with the block" if known.get_status(record) == "lost" else "if the block stays"
+    return NamedValue(
+        "reward", "reward", format_coins(credit.amount, ledger), "good" if earning else "stale", note=note
+    )
 
 
 def _build_space_fields(world: World, record: BlockRecord) -> list[NamedValue]:

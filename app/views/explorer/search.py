@@ -18,7 +18,7 @@ from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical, get_node_head, name_block
 from app.run.blocks.index import PrefixIndex, RunIndex, get_block, get_index, get_submitted
 from app.run.contracts.contracts import get_deployed, get_library
-from app.run.contracts.tokens import list_tokens
+from app.run.payments.tokens import list_tokens
 from app.views.explorer.pages import LISTS
 from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord

@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import plural, shorten_hash
 from app.base.models import BlockState, Tone
+from app.run.blocks.earnings import describe_earning
 from app.run.blocks.heads import get_letter
 from app.run.blocks.index import get_index
 from app.run.blocks.known_chain import KnownChain
@@ -17,6 +18,7 @@ from app.run.payments.transaction_words import (
     describe_difference,
     describe_reason,
     describe_why,
+    has_no_effect,
     name_inclusion,
     name_own_node,
     name_reason,
@@ -110,9 +112,9 @@ def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
         fork = fork.parent
     winner = index.get_branch(head)[fork.height + 1] if fork.height < head.height else head
     meaning = (
-        f"The network continued with #{winner.height} {shorten_hash(winner.hash)}. The mark ′ stands for a block that "
-        "does not count, and moves if the other one loses. This block earns no reward, and its "
-        "transactions returned to the mempools unless the other branch includes them."
+        f"The network continued with #{winner.height} {shorten_hash(winner.hash)}. {describe_earning(known, record)} "
+        "Its transactions returned to the mempools unless the other branch includes them. The mark ′ stands for a "
+        "block that does not count, and moves if the other one loses."
     )
     return BlockStatus("stale", 0, "stale", meaning)
 
@@ -130,7 +132,8 @@ class Status(NamedTuple):
 
     @property
     def tone(self) -> Tone:
-        return STATE_MARKS[self.view.state][1] if self.view.obstacle is None and self.view.side is None else "warning"
+        state = "failed" if has_no_effect(self.view) else self.view.state
+        return STATE_MARKS[state][1] if self.view.obstacle is None and self.view.side is None else "warning"
 
     @property
     def rule(self) -> str:
@@ -142,7 +145,7 @@ class Status(NamedTuple):
         view = self.view
         world = view.observer.world
         if view.block is not None:
-            where = "failed in block" if view.has_failed else "in block"
+            where = "failed in block" if has_no_effect(view) else "in block"
             inclusion = name_inclusion(view, is_yours=self.is_yours)
             parts = [f"{where} #{inclusion}", _read_block_status(view.observer.known, view.block).words]
             if view.block_elsewhere is not None:

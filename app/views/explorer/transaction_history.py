@@ -18,7 +18,7 @@ from app.base.models import Milestone, Tone
 from app.run.blocks.heads import name_block
 from app.run.blocks.index import get_index
 from app.run.payments.transaction_view import Move, TransactionView, TransactionViews
-from app.run.payments.transaction_words import name_own_node, name_reason
+from app.run.payments.transaction_words import has_no_effect, name_own_node, name_reason
 from app.run.protocols.finality import get_promise
 from app.views.explorer.block import Times
 from app.views.explorer.status import Status
@@ -72,7 +72,7 @@ def _list_end(world: World, status: Status) -> list[Timed]:
     if view.block is not None:
         joined_us = view.moves[-1].time_us
         steps = _list_confirmations(world, view, view.block) or [_date(NEVER, "✓", status.words, "good")]
-        return [_date(joined_us, "✖", "failed: only the fee is paid", "bad"), *steps] if view.has_failed else steps
+        return [_date(joined_us, "✖", "failed: only the fee is paid", "bad"), *steps] if has_no_effect(view) else steps
     if view.is_waiting:
         waiting = "waiting for a block" if view.undecided_block is None else "waiting for a decision"
         text = waiting if view.obstacle is None else f"{waiting}: {name_reason(view.obstacle)}"

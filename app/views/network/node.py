@@ -5,7 +5,7 @@ kept. Lag is derived from the command history.
 """
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from typing import Final, NamedTuple
 
@@ -25,6 +25,7 @@ from app.base.formatting import (
 )
 from app.base.glyphs import get_sparkline
 from app.base.models import Cell, Column, Explanation, Milestone, NamedValue, Table, Tone
+from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical, get_node_finalized, get_node_head, get_node_tip, name_block
 from app.run.blocks.index import get_index
 from app.run.blocks.known_chain import KnownChain
@@ -43,7 +44,7 @@ from chain.network.regions import REGIONS, YEARS
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.commands import SetLag
 from chain.simulation.joining import is_voted
-from chain.simulation.payees import get_paid_account
+from chain.simulation.payees import find_payee
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import HOUR, MILLISECOND, NodeId, TimeUs
@@ -76,8 +77,10 @@ def describe_node(world: World, node: int) -> str:
     return f"{name_node(world, node)} · {location.city} · {describe_role(world, node)}"
 
 
-def build_fields(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[NamedValue, ...]:
-    """Return a summary of a node."""
+def build_fields(
+    simulation: Simulation, node: int, at_us: TimeUs, own: Collection[bytes] = ()
+) -> tuple[NamedValue, ...]:
+    """Return a summary of a node. ``own`` are the user's addresses."""
     world = simulation.world
     is_file = find_file_name(world.consensus.name) is not None
     tip = get_node_tip(world, node, at_us)
@@ -91,6 +94,7 @@ def build_fields(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[Name
         _build_mempool(world, node, at_us, tip),
         _build_peers(simulation, node, at_us),
         _build_rewards(world, node, at_us),
+        *_iter_payee(world, node, at_us, own),
     )
 
 
@@ -177,11 +181,15 @@ def _build_peers(simulation: Simulation, node: int, at_us: TimeUs) -> NamedValue
 
 
 def _build_rewards(world: World, node: int, at_us: TimeUs) -> NamedValue:
-    head = get_node_head(world, node, at_us)
-    owner = world.tables.owners.get(node)
-    proposer = owner.address if owner else get_paid_account(world, node, at_us)
-    count, earned = get_index(world).get_earnings(proposer, head)
+    count, earned = get_index(world).get_node_earnings(node, get_node_head(world, node, at_us))
     return NamedValue("rewards", "rewards", f"{plural(count, 'block')} · {format_coins(earned, world.setup.ledger, 3)}")
+
+
+def _iter_payee(world: World, node: int, at_us: TimeUs, own: Collection[bytes]) -> Iterator[NamedValue]:
+    payee = find_payee(world, at_us)
+    if payee is not None and payee.node == node:
+        name = "you" if payee.address in own else Holders(world).describe(payee.address)
+        yield NamedValue("payee", "mines for", name, "accent", entity=Entity("address", payee.address))
 
 
 # Peers -----------------------------------------------------------------------------------------------------------

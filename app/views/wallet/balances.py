@@ -9,7 +9,6 @@ from itertools import chain, islice
 from typing import Final, NamedTuple
 
 from app.run.blocks.index import get_index
-from app.run.blocks.known_chain import KnownChain
 from app.run.payments.income import Income, list_income
 from app.run.payments.payment import Payment, iter_parts, read_payment
 from app.run.payments.refusals import list_refused
@@ -54,13 +53,24 @@ class AccountView(NamedTuple):
 
     balance: Balance
     payments: tuple[Payment, ...]
-    """Newest first."""
+    """Newest first. A payment of tokens is here only as its call."""
     address: Address
-    known: KnownChain
+    views: TransactionViews
+    most: int
+    """The limit on the number of payments."""
 
-    def list_history(self, tokens: Iterable[Payment] = ()) -> list[Payment | Income]:
-        """Return the payments, the income and any transfers of tokens, newest first."""
-        return sort_history((*tokens, *self.payments, *list_income(self.known, self.address)))
+    def list_payments(self) -> list[Payment]:
+        """Return the payments of coins and of tokens."""
+        index = get_index(self.views.world)
+        if not index.contracts and not index.logging_tokens:
+            return list(self.payments)
+        from app.run.payments.token_payments import add_tokens  # slow import
+
+        return add_tokens(self.views, self.address, self.payments, self.most)
+
+    def list_history(self) -> list[Payment | Income]:
+        """Return all payments and the income, newest first."""
+        return sort_history((*self.list_payments(), *list_income(self.views, self.address)))
 
 
 def sort_history(rows: Iterable[Payment | Income]) -> list[Payment | Income]:
@@ -73,7 +83,7 @@ def compute_account(world: World, node: NodeId, at_us: TimeUs, address: Address,
     views = TransactionViews(world, at_us, node)
     payments = list_payments(views, address, get_index(world).get_history(address, at_us, views.head)[-most:])
     parts = chain.from_iterable(iter_parts(payment, address) for payment in payments)
-    return AccountView(_compute_balance(views, address, payments), tuple(islice(parts, most)), address, views.known)
+    return AccountView(_compute_balance(views, address, payments), tuple(islice(parts, most)), address, views, most)
 
 
 def list_payments(views: TransactionViews, address: Address, published: Iterable[Submission]) -> list[Payment]:

@@ -4,7 +4,7 @@ The recipient is an address or a known name. The memo is optional and can contai
 with ``#`` or ``sep=`` are left out. Under a heading, the columns can be in any order, and there can be others. A row is
 a heading only if it has a word for “amount”: any other one may be a payment with mistakes.
 
-A list that can be read in two ways is refused, since a script pays without a review.
+The rules are frozen, since scripts rely on them. ``tests/app/views/wallet/payment_lists.py`` has what each list pays.
 """
 
 import csv
@@ -36,10 +36,8 @@ from chain.units import Address
 FindAddress = Callable[[str], Address]
 """Name or address → address; raises ChainroomError."""
 _AMOUNT_START: Final = re.compile(r"\D{0,4}\d")
-_AMOUNT_END: Final = re.compile(
-    r"(\d+|\d{3}\.\d+)(?=$| ?([€$£]|(cr|coins?|euros?|eur|usd)\b))|(\d\d\d?|\d{3}\.\d+)(?=\s)", re.I
-)
-"""What may be the rest of an amount after its comma: digits alone or with a unit; cents or thousands before a word."""
+_AMOUNT_END: Final = re.compile(r"(\d{3}\.\d+|\d+)(?=$|[\s€$£]|(cr|coins?|euros?|eur|usd)\b)", re.IGNORECASE)
+"""What may be the rest of an amount after its comma."""
 _SEARCHED_CELLS: Final = 40
 """How many cells of a row are looked up as names before its columns are known."""
 
@@ -54,6 +52,8 @@ class ParsedPayments(NamedTuple):
     """The lines that were left out, and the columns that were used."""
     bad_line: int = 0
     """Number of the line with the first problem, from 1; 0 if that concerns the whole text."""
+    warnings: tuple[str, ...] = ()
+    """What may have been meant otherwise, with line numbers."""
 
     @property
     def amount(self) -> int:
@@ -77,8 +77,8 @@ class _Layout(NamedTuple):
     columns: PaymentColumns = PaymentColumns()
     width: int = 0
     """The number of the heading's cells, with the empty ones."""
-    delimiter: str = ""
-    """That of the heading."""
+    warnings: tuple[str, ...] = ()
+    """About other columns that may have been meant."""
 
     @property
     def is_usual(self) -> bool:
@@ -98,23 +98,29 @@ class _Layout(NamedTuple):
             cells[2] = row.delimiter.join(parts[2:]).strip().rstrip(row.delimiter).rstrip()
         return ["" if column is None else cells[column] for column in self.columns]
 
-    def check_cells(self, row: WrittenRow) -> None:
-        """Raise ChainroomError if a stray delimiter may have shifted the cells of a row, or cut its amount."""
-        fits = row.delimiter == self.delimiter and len(self.heading) <= len(row.cells) <= self.width
-        if not (fits or self.is_usual or self.is_memo_last) and any(row.cells[len(self.heading) :]):
-            raise ChainroomError(f"it has more cells than the heading; put those with a “{row.delimiter}” in quotes")
+    def find_cut_amount(self, row: WrittenRow) -> str:
+        """Return the amount and the digits after it, if they could be one number such as 2,50; otherwise nothing."""
         amount, rest = [*row.cells[self.columns.amount :], "", ""][:2]
         is_whole = re.fullmatch(r"[+−]?\d[\d\s'’]*(\.\d{3})?", amount)
-        if row.delimiter != "," or not is_whole or f"{amount},{rest}" not in row.written:
+        end = _AMOUNT_END.match(rest)
+        if row.delimiter == "," and is_whole and end and f"{amount},{rest}" in row.written:
+            return f"{amount},{end[0]}"
+        return ""
+
+    def check_cells(self, row: WrittenRow) -> None:
+        """Raise ChainroomError if a stray delimiter has probably shifted the cells of a row, or cut its amount."""
+        fits = len(row.cells) <= self.width
+        if not (fits or self.is_usual or self.is_memo_last) and any(row.cells[len(self.heading) :]):
+            raise ChainroomError(f"it has more cells than the heading; put those with a “{row.delimiter}” in quotes")
+        number = self.find_cut_amount(row)
+        if not number:
             return
-        if f", {amount},{rest}" in row.written:  # whoever typed this puts a space after a delimiter
-            end = _AMOUNT_END.match(rest) or re.match(r"\d+(?=\s)", rest)
-        else:
-            is_titled_number = len(row.cells) < len(self.heading) and re.match(r"\d{4}", rest)  # a year, or an ID
-            end = None if fits or is_titled_number else _AMOUNT_END.match(rest)
-        if end:
+        is_spaced = f", {number}" in row.written  # whoever typed this puts a space after a delimiter
+        is_thousand = re.search(r",000\b", number)
+        is_bare = re.fullmatch(r"[\d.]+ ?(cr|coins?)?", row.cells[self.columns.amount + 1], re.IGNORECASE)
+        if is_spaced or is_thousand or (is_bare and not fits):
             raise ChainroomError(
-                f"in “{clean(join_lines(row.written).strip(), 120)}”, {amount},{end[0]} could be one number. If it is, "
+                f"in “{clean(join_lines(row.written).strip(), 120)}”, {number} could be one number. If it is, "
                 "write it like 1000 or 2.5; if not, put a space after that comma"
             )
 
@@ -145,9 +151,11 @@ def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameter
 
 def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
     resolve = cache(partial(_resolve, find_address=find_address))
-    rows = read_rows(text, lambda cells: _has_payment(cells, resolve) or is_heading(cells[:MAX_COLUMNS]))
+    quoted = read_rows(text, lambda cells: _has_payment(cells, resolve) or is_heading(cells[:MAX_COLUMNS]))
+    rows, warnings = _split_at_stray_quotes(quoted, resolve)
     for row in rows:
-        _check_row(row, resolve)
+        if len(row.cells) > MAX_COLUMNS:
+            raise _UnclearList(row.line, f"a list can have at most {MAX_COLUMNS:,} columns, not {len(row.cells):,}")
     layout = _Layout()
     notes: list[str] = []
     heading = _find_heading(rows, resolve)
@@ -181,17 +189,42 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
             may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.written)
             advice = " (if this is a heading, begin it with #, or call a column “amount”)" if may_be_heading else ""
             problems[row.line] = f"line {row.line}: {explain_mistake(error, 40)}{advice}"
-    return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems, default=0))
+    if problems:
+        return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems))
+    warnings += [*layout.warnings, *_warn_of_commas(rows, layout)]
+    return ParsedPayments(tuple(payments), (), tuple(notes), warnings=tuple(warnings))
 
 
-def _check_row(row: WrittenRow, resolve: Resolve) -> None:
-    """Raise _UnclearList if a row is too wide, or may have swallowed a payment."""
-    if len(row.cells) > MAX_COLUMNS:
-        raise _UnclearList(row.line, f"a list can have at most {MAX_COLUMNS:,} columns, not {len(row.cells):,}")
-    for later in list_doubtful_lines(row):
-        if _is_payment(later, resolve) or (len(later.cells) > 1 and _may_be_payment(later, _Layout(), resolve)):
-            advice = "Remove the quotation marks, or join the lines"
-            raise _UnclearList(later.line, f"it could be a payment, or part of the quoted text above it. {advice}")
+def _warn_of_commas(rows: list[WrittenRow], layout: _Layout) -> list[str]:
+    """Return one warning for all rows whose amount a comma may have cut, if there are any."""
+    cut = [row for row in rows if layout.find_cut_amount(row)]
+    if not cut:
+        return []
+    first, *others = cut
+    number = clean(layout.find_cut_amount(first), 40)
+    amount = layout.pick(first)[1]
+    text = f"Line {first.line} pays {amount}, not {number}. If that is one number, write it like 1000 or 2.5."
+    if others:
+        text += f" Also check {'lines' if others[1:] else 'line'} {', '.join(str(row.line) for row in others)}."
+    return [text]
+
+
+def _split_at_stray_quotes(rows: list[WrittenRow], resolve: Resolve) -> tuple[list[WrittenRow], list[str]]:
+    """Return the rows and warnings, after taking apart those whose quotation marks have swallowed a payment."""
+
+    def is_swallowed(line: WrittenRow) -> bool:
+        return _is_payment(line, resolve) or (len(line.cells) > 1 and _may_be_payment(line, _Layout(), resolve))
+
+    split: list[WrittenRow] = []
+    warnings: list[str] = []
+    for row in rows:
+        lines = list_doubtful_lines(row)
+        if swallowed := next(filter(is_swallowed, lines[1:]), None):
+            split += [line for line in lines if any(line.cells)]
+            warnings.append(f"Line {swallowed.line} is read on its own, not as part of the quoted text above it.")
+        else:
+            split.append(row)
+    return split, warnings
 
 
 def _choose_reading(row: WrittenRow, layout: _Layout, resolve: Resolve) -> WrittenRow:
@@ -266,10 +299,11 @@ def _read_layout(heading: WrittenRow, rows: list[WrittenRow], resolve: Resolve) 
 
     titles = _list_titles(heading)
     try:
-        columns = find_columns(titles, get_column, resolve)
+        columns, doubts = find_columns(titles, get_column, resolve)
     except UnclearHeading as error:
         raise _UnclearList(heading.line, str(error)) from None
-    return _Layout(tuple(titles), columns, len(heading.cells), heading.delimiter)
+    warnings = tuple(f"Line {heading.line}: {doubt}." for doubt in doubts)
+    return _Layout(tuple(titles), columns, len(heading.cells), warnings)
 
 
 def _list_titles(row: WrittenRow) -> list[str]:

@@ -32,7 +32,7 @@ RECIPIENT: Final = (
 PERSON: Final = r"names?|who|whom|person|contact|student|employee|nom|nombre|nome|naam|namn|имя|名前|姓名|이름"
 FILLER: Final = r"pay|paid|payment|send|transfer|full|of|the|s|in|cr"
 """Words that don't change what a heading means, as in “Pay to”."""
-NUMBER: Final = re.compile(r"(?!\d+\.\d\d?\.\d)\W{0,2}([A-Z]{2,3} )?\d[\d\s.,'’]*(\W{1,2}|[^\W\d]{1,5})?")
+NUMBER: Final = re.compile(r"(?!\d+\.\d\d?\.\d)\W{0,2}([A-Z]{2,3} )?\d[\d\s.,'’]*(\W{1,2}|[^\W\d]{1,5}|[Ee][+-]?\d+)?")
 """What may be meant as an amount, even with a sign or a unit that can't be paid. A date is not."""
 _WRITTEN_ADDRESS: Final = re.compile(r"\b(cr1|0x)\w{20}", re.IGNORECASE)
 _NAME: Final = re.compile(r"[^\W\d][^\d@]+")
@@ -61,9 +61,9 @@ def is_heading(cells: Sequence[str]) -> bool:
     return not has_numbers and (0 in amounts or bool(_find_recipients(cells)))
 
 
-def find_columns(titles: Sequence[str], get_column: GetColumn, resolve: Resolve) -> PaymentColumns:
-    """Return the columns that a heading names. Raises UnclearHeading."""
-    amount = _choose_amount(titles, get_column)
+def find_columns(titles: Sequence[str], get_column: GetColumn, resolve: Resolve) -> tuple[PaymentColumns, list[str]]:
+    """Return the columns that a heading names, and warnings about their rivals. Raises UnclearHeading."""
+    amount, amount_doubts = _choose_amount(titles, get_column)
     memos = _find_named(titles, MEMO) + _find_named(titles, REMARK)
     if amount < 2 and len(titles) == 3 and _is_third_memo(titles[2]):
         memos.append(2)
@@ -79,8 +79,13 @@ def find_columns(titles: Sequence[str], get_column: GetColumn, resolve: Resolve)
     if is_usual and 0 in named and any(map(resolve, get_column(0))):  # an address in third place may be a memo
         likely = [0, *likely]
     addresses = {column: [resolve(cell) or cell for cell in get_column(column)] for column in likely or named[:1]}
-    recipient = _get_only(titles, addresses, "recipients")
-    return PaymentColumns(recipient, amount, 2 if len(titles) == 2 else next(iter(memos), None))
+    accounts = set(likely) & set(_find_named(titles, ADDRESS, RECIPIENT))
+    if is_usual and not any(map(_WRITTEN_ADDRESS.search, get_column(2))):
+        accounts.discard(2)
+    preferred = named[0] if named[0] == min(addresses) and not accounts else None
+    recipient, doubts = _choose(titles, addresses, preferred, "recipients")
+    memo = 2 if len(titles) == 2 else next(iter(memos), None)
+    return PaymentColumns(recipient, amount, memo), doubts + amount_doubts
 
 
 def find_amounts(cells: Sequence[str]) -> list[int]:
@@ -95,13 +100,28 @@ def find_amounts(cells: Sequence[str]) -> list[int]:
     return sorted({*plain, *_find_named(cells, FACTOR)}) if plain else mentions
 
 
-def _choose_amount(titles: Sequence[str], get_column: GetColumn) -> int:
-    """Return the column of the amounts. Raises UnclearHeading."""
+def _choose_amount(titles: Sequence[str], get_column: GetColumn) -> tuple[int, list[str]]:
+    """Return the column of the amounts, and warnings. Raises UnclearHeading."""
     named = find_amounts(titles)
     if any(re.search(r"\bCR\b", titles[column]) for column in named):  # then one in another currency is not meant
         named = [column for column in named if not re.fullmatch(r"\w+ ?\(([A-Z]{3}|[€$£])\)", titles[column])] or named
     likely = [column for column in named if any(map(NUMBER.fullmatch, get_column(column)))]
-    return _get_only(titles, {column: get_column(column) for column in likely or named[:1]}, "amounts")
+    amounts = {column: get_column(column) for column in likely or named[:1]}
+    plainest = _find_plainest_amount(titles)
+    amount, doubts = _choose(titles, amounts, plainest, "amounts")
+    if plainest is not None and plainest not in amounts:
+        doubts.append(f"the amounts are from “{titles[amount]}”, not from “{titles[plainest]}”")
+    return amount, doubts
+
+
+def _find_plainest_amount(titles: Sequence[str]) -> int | None:
+    """Return “Amount” rather than “Total”. Among equals, only the second of three columns stands out."""
+    plain = _find_named(titles, f"{AMOUNT}|{UNSPACED_AMOUNT}", "to") or _find_named(titles, f"{SUM}|{FACTOR}", "to")
+    if len(titles) == 3 and 1 in plain:
+        plain = [1]
+    if len(plain) != 1 or re.search(rf"\b(paid|{FACTOR})\b", fold_heading(titles[plain[0]])):
+        return None
+    return plain[0]
 
 
 def _list_likely_recipients(
@@ -130,14 +150,23 @@ def _list_likely_recipients(
     return likely + payees + select(untold, resolve) + (people if is_constant else [])
 
 
-def _get_only(titles: Sequence[str], columns: Mapping[int, Sequence[object]], what: str) -> int:
-    """Return the fullest of some columns. Raises UnclearHeading if another one contradicts it."""
+def _choose(
+    titles: Sequence[str], columns: Mapping[int, Sequence[object]], preferred: int | None, what: str
+) -> tuple[int, list[str]]:
+    """Return the fullest of some columns or, if they disagree, the preferred one and a warning.
+
+    Raises UnclearHeading if they disagree and none is preferred.
+    """
     fullest = min(columns, key=lambda column: columns[column].count(""))
     for column, values in columns.items():
-        if any(value not in ("", chosen) for value, chosen in zip(values, columns[fullest], strict=True)):
+        if all(value in ("", chosen) for value, chosen in zip(values, columns[fullest], strict=True)):
+            continue
+        if preferred is None or preferred not in columns:
             left, right = sorted((fullest, column))
             raise UnclearHeading(f"“{titles[left]}” and “{titles[right]}” could both be the {what}; remove one")
-    return fullest
+        rival = fullest if column == preferred else column
+        return preferred, [f"the {what} are from “{titles[preferred]}”, not from “{titles[rival]}”"]
+    return fullest, []
 
 
 def _find_recipients(cells: Sequence[str]) -> list[int]:

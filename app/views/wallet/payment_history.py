@@ -125,12 +125,14 @@ def build_entry(
     elif payment.other is not None and payment.other in parts and not payment.is_own:
         other = f"{other[0]} {parts[payment.other]}"
     change = format_change(payment, holders.ledger, 2 if is_narrow else 4)
-    if is_cramped:
+    if payment.is_declined:
+        progress = "the token refused"
+    elif is_cramped:
         progress = name_difference(view, is_brief=True) or _summarize_progress(view, promise)
     else:
         progress = describe_progress(view, promise, label, is_narrow=is_narrow)
     state: PartState = "pending" if view.is_waiting or view.obstacle else "plain"
-    if view.ending is not None:
+    if view.ending is not None or payment.is_declined:
         state = "broken" if tone == "bad" else "faded"
     is_bound = view.block is None and isinstance(payment.action, Call | Create)  # code may use less than its limit
     fee = f"fee {'up to ' if is_bound else ''}{format_fee(payment.own_fee, holders.ledger)}   "
@@ -155,7 +157,9 @@ def build_income_entry(income: Income, ledger: LedgerParameters, *, is_narrow: b
     change = format_signed(income.amount, ledger, 2 if is_narrow else 4)
     note = describe_income(income, 4)
     one_sided = income.one_sided_count
-    if one_sided > 1:
+    if one_sided and is_cramped:
+        note = "on your side only" if one_sided == len(income.credits) else f"{one_sided} on your side only"
+    elif one_sided > 1:
         note = f"{one_sided} blocks are on your side only"
     elif one_sided:
         note = f"block {name_block(income.known.world, income.block, income.known.at_us)[1:]} is on your side only"
@@ -200,11 +204,13 @@ def describe_payment(payment: Payment, holders: Holders) -> str:
 def compute_row_key(payment: Payment | Income) -> object:
     """Return all that can change in a row, so that an unchanged history need not be drawn again."""
     if isinstance(payment, Income):
-        return payment.source, payment.state, payment.credits, payment.known.head, payment.one_sided_count
+        side = payment.is_paid and payment.views.find_side(payment.block)
+        return payment.key, payment.state, payment.credits, payment.known.head, payment.one_sided_count, side
     view = payment.view
     reached = view.nodes_reached if view.is_waiting else 0
     difference = name_difference(view)
-    return view.id, view.block, view.standing, view.confirmations, payment.fee, reached, view.trouble, difference
+    progress = view.block, view.standing, view.confirmations, reached, view.trouble, difference
+    return view.id, payment.fee, payment.tokens, progress
 
 
 def describe_progress(view: TransactionView, promise: Promise, label: str = "", *, is_narrow: bool = False) -> str:
@@ -330,6 +336,10 @@ CSV_COLUMNS: Final = (
     "nonce",
     "transaction",
     "change",
+    "token",
+    "token_address",
+    "token_amount",
+    "token_change",
 )
 
 SHORTEST_CODE: Final = 6
@@ -378,7 +388,7 @@ def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel
         describe_other(payment, holders),
         *(holders.describe(party) for party in parties),
         payment.memo,
-        payment.tokens,
+        str(payment.tokens or ""),
         name_approval(payment.view, holders),
         get_label(payment.id),
         f"block {payment.view.height}" if payment.view.block is not None else "",
@@ -398,6 +408,7 @@ def build_csv(rows: Sequence[Payment | Income], holders: Holders, get_label: Get
     """Return a history as CSV, unfolded and oldest first. Amounts are in coins; outgoing ones are negative.
 
     ``amount`` is also there if nothing was paid. ``change`` is what the balance has changed by, including the fee.
+    Tokens have columns of their own, so that those of coins add up.
     """
     lines = (
         _build_income_row(row, holders.ledger)
@@ -447,4 +458,14 @@ def _build_csv_row(payment: Payment, holders: Holders, label: str) -> list[str]:
         str(view.signed.transaction.nonce),
         payment.id.hex(),
         format_number(change, holders.ledger),
+        *_build_token_cells(payment, write_other),
     ]
+
+
+def _build_token_cells(payment: Payment, write_address: Callable[[Address], str]) -> list[str]:
+    if payment.tokens is None:
+        return ["", "", "", ""]
+    token = payment.tokens.token
+    amount = token.format_whole(payment.signed_tokens).replace(" ", "")
+    is_paid = payment.state in ("confirmed", "final")
+    return [make_harmless(token.unit), write_address(token.address), amount, amount if is_paid else "0"]

@@ -31,11 +31,11 @@ def list_readings(row: WrittenRow) -> list[WrittenRow]:
 
 
 def list_doubtful_lines(row: WrittenRow) -> list[WrittenRow]:
-    """Return the later lines of a row whose quotation marks may be stray, since CSV would have them elsewhere."""
+    """Return the lines of a row whose quotation marks may be stray, since CSV would have them elsewhere."""
     lines = row.written.splitlines()
     if len(list(csv.reader(lines, delimiter=row.delimiter))) == 1:
         return []
-    return [_split(line, written, row.delimiter) for line, written in enumerate(lines[1:], row.line + 1)]
+    return [_split(line, written, row.delimiter) for line, written in enumerate(lines, row.line)]
 
 
 def join_lines(text: str) -> str:

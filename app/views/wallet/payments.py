@@ -18,12 +18,13 @@ from app.base.storage.errors import WalletLocked
 from app.base.text import clean
 from app.run.advice import get_advice
 from app.run.blocks.heads import get_node_head
-from app.run.contracts.tokens import Token
+from app.run.blocks.movements import read_token_movement
 from app.run.payments.fee_estimates import FeeChoice, compute_fees, compute_signature_gas
 from app.run.payments.outlook import Outlook, compute_outlook
 from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.payments.refusals import describe_shortfall
 from app.run.payments.signing import SPARE_PERCENT, open_state, sign, sign_action
+from app.run.payments.tokens import Token
 from app.run.payments.transaction_view import TransactionViews
 from app.run.session import PAST, Session
 from app.views.wallet.balances import MAX_SHOWN, AccountView, compute_account
@@ -149,6 +150,13 @@ class Payments:
         gas += gas * SPARE_PERCENT // 100 + compute_signature_gas(account.authority)
         limit = min(gas, self.world.setup.ledger.gas_limit)
         return replace(fee, gas_limit=limit).after_trial(result.gas_used, account.authority)
+
+    def count_arriving(self, sender: Address, token: Token, transfer: Transfer) -> int:
+        """Return the units that the recipient would get, since a token may keep a part."""
+        _, result = self._try_call(sender, token.build_transfer(transfer))
+        movements = filter(None, (read_token_movement(log) for log in result.logs if log.address == token.address))
+        amounts = [movement.amount for movement in movements if movement.target == transfer.recipient]
+        return sum(amounts) if amounts else transfer.amount
 
     def _try_call(self, sender: Address, call: Call) -> tuple[int, Result]:
         """Return the gas that a call needs, and its result. The form asks in every frame, so the latest is kept."""

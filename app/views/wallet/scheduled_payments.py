@@ -14,7 +14,7 @@ from tinydb.table import Document
 
 from app.base.formatting import format_coins
 from app.base.storage.database import FileKind, Notice, change_database, log_notice, read_entries
-from app.run.contracts.tokens import Token
+from app.run.payments.tokens import Token
 from chain.errors import InvalidInput
 from chain.ledger.actions import Transfer
 from chain.ledger.parameters import LedgerParameters

@@ -13,7 +13,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.auto_lock import Unlocked
 from app.base.storage.keystore import Keystore
 from app.run.blocks.index import get_index
-from app.run.contracts.tokens import read_holdings
+from app.run.payments.tokens import read_holdings
 from chain.errors import InvalidInput
 from chain.simulation.world import World
 from chain.units import Address

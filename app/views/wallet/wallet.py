@@ -269,7 +269,9 @@ class Wallets:
 
     def delete_wallet(self) -> None:
         """Delete the wallet's file and backup, then switch to another wallet if there is one. Raises StorageError."""
-        self.keystore.delete()
+        from app.run.destroying import erase_wallet  # slow import
+
+        erase_wallet(self.keystore)
         rest = self.list_wallets()
         self._open_keystore(self.keystore.at(rest[0].path if rest else get_free_path(self.keystore)))
 

@@ -14,7 +14,7 @@ import click
 import pytest
 from click.testing import CliRunner, Result
 
-from app.cli.base import clean_text, show_progress
+from app.cli.base import clean_text, note, show_progress
 from app.cli.root import COMMANDS, cli
 from app.cli.root_group import RootGroup
 from chain.errors import ChainroomError
@@ -230,6 +230,14 @@ def test_progress_draws_nothing_without_a_terminal(capsys: pytest.CaptureFixture
         advance(5)
         advance(10)
     assert capsys.readouterr() == ("", "")
+
+
+def test_a_note_does_not_run_into_a_progress_bar(capsys, monkeypatch):
+    monkeypatch.setattr("sys.stderr.isatty", lambda: True)
+    with show_progress("running", 10):
+        note("during")
+    note("after")
+    assert re.search(r"running .*\r\x1b\[Knote: during\n.*\nnote: after\n$", capsys.readouterr().err)
 
 
 def test_json_is_one_object_with_ascii_only() -> None:

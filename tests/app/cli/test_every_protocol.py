@@ -121,7 +121,6 @@ def test_each_command_has_a_line():
 
 @pytest.mark.statistics
 @pytest.mark.parametrize(("command", "protocol"), CROSSED)
-@pytest.mark.sampled
 def test_starts_under_every_protocol(shell, command, protocol):
     idle = "--set network.rewire_per_mille=5" if "--set" in COMMANDS[command] else ""
     result = shell(f"{command} {LINES[command]} --consensus {protocol} {idle}", REFUSALS.get((command, protocol), ""))

@@ -147,5 +147,12 @@ def test_deploys_and_calls_the_token_of_the_manual() -> None:
     narrator.plan("1m call token transfer Ana 5")
     sentences = [text for _, text in narrator.iter_sentences(TimeUs(120 * SECOND))]
     assert (
-        len([text for text in sentences if re.fullmatch(r"You (deployed|called) .*\. It is in block \d+\.", text)]) == 2
+        len(
+            [
+                text
+                for text in sentences
+                if re.fullmatch(r"You (deployed .*|paid Ana [\d.]+ \w+)\. It is in block \d+\.", text)
+            ]
+        )
+        == 2
     )

@@ -45,7 +45,6 @@ def test_every_scenario_with_a_story_has_a_plot() -> None:
 
 @pytest.mark.statistics
 @pytest.mark.parametrize("name", PLOTS)
-@pytest.mark.sampled
 def test_tells_the_turning_points_and_no_routine(chainroom, name: str) -> None:
     until, *plot = PLOTS[name]
     _, _, *lines = chainroom("tell", name, "--until", until).stdout.splitlines()

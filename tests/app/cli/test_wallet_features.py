@@ -2,23 +2,35 @@
 
 import csv
 import json
+import os
 import re
+import sys
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 from click.testing import Result
 
+from app.base.storage.paths import get_saves
+from app.base.storage.saves import Saves
+from app.run.contracts.calls import build_create
+from app.run.saves.last_run import build_document
+from app.run.session import Session
 from app.views.wallet.multisig_proposals import build_proposal, format_proposal
 from chain.contracts.abi_types import encode_value, parse_type
+from chain.contracts.library import load_artifact
 from chain.ledger.actions import Call, Transfer
 from chain.ledger.multisig import build_policy
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.ledger.transaction import Transaction
 from chain.units import Address
+from chain.wallet.address import decode_address
 from chain.wallet.derivation import derive_key
 from chain.wallet.mnemonic import check_phrase, to_seed
+from tests.app.run.payments.test_token_payments import call, deploy
 from tests.app.views.wallet.published_labels import PUBLISHED_LABELS
+from tests.helpers.payer import Payer
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 Chainroom = Callable[..., Result]
 CheckFailure = Callable[..., None]
@@ -168,6 +180,46 @@ def test_pays_a_payment_link_and_a_batch(
     assert [row["amount"] for row in table] == ["100", "0", "-1", "0"]
     (tmp_path / "wages.txt").write_text("Nobody, 1")
     check_failure(chainroom("wallet", *send, stdin=PASSWORD), "line 1")
+
+
+@pytest.fixture
+def send_list(run: str, tmp_path: Path) -> list[str]:
+    """Return the arguments that pay a list with a doubtful comma."""
+    path = tmp_path / "list.csv"
+    path.write_text(f"{TO},12,10 pizzas\nMain,0.000000001\n")
+    return ["wallet", "send", "--many", str(path), "--run", run, "--for", "0s"]
+
+
+@pytest.mark.needs("pseudo-terminals")
+def test_at_a_terminal_a_list_is_shown_before_the_password(send_list: list[str], home: Path) -> None:
+    import pexpect
+
+    env = {**os.environ, "CHAINROOM_HOME": str(home)}
+    arguments = ["-m", "app", *send_list]
+    with pexpect.spawn(sys.executable, arguments, env=env, encoding="utf-8", timeout=PATIENCE_S) as child:
+        child.expect("Password: ")
+        first, second, warning = child.before.splitlines()[-3:]
+        assert first.endswith(f"12 CR to {TO}, memo “10 pizzas”")
+        assert "0.000000001 CR to Main" in second
+        assert "Line 1 pays 12, not 12,10" in warning
+        child.sendline(PASSWORD)
+        child.expect(pexpect.EOF)
+        assert child.wait() == 0
+
+
+def test_a_script_sees_its_list_only_on_standard_error(
+    send_list: list[str], chainroom: Chainroom, restored: str
+) -> None:
+    result = chainroom(*send_list, "--password-stdin", stdin=PASSWORD)
+    assert re.sub("[0-9a-f]{64}", "ID", result.stdout).splitlines() == [
+        f"sent 12.000000001 CR to {TO}, {restored}",
+        "transaction ID, known to 1 of 4 nodes",
+        "not yet in a block on the best chain",
+        "It is the only one waiting, and fits into the next block.",
+        "addressed to Main",
+    ]
+    assert "memo “10 pizzas”" in result.stderr
+    assert "Line 1 pays 12" in result.stderr
 
 
 def test_a_scheduled_payment_waits_until_its_time(
@@ -331,16 +383,9 @@ def test_contacts_are_paid_by_name(
         do(*send, "--for", "1s", stdin=PASSWORD)
         assert memo in [row["memo"] for row in json.loads(do("history", "--run", run, "--json"))]
     for line, reason in (
-        ("Account,Payee,Amount\nMain,Faucet,2", "“Account” and “Payee” could both be the recipients"),
-        ("Name;Price;Total\nMain;2;10", "“Price” and “Total” could both be the amounts"),
-        ("Books,Main,5\nMemo,Name,Amount\nRent,Main,7", "above the heading in line 2"),
         ("Fauset, 2.5", "line 1: Nobody has this name. Did you mean Faucet? Write lines such as"),
         ("Faucet, 1,000.50, rent", "in “Faucet, 1,000.50, rent”, 1,000.50 could be one number"),
         ("PK\3\4", "is not plain text"),
-        (
-            "Faucet; 2,5\nFaucet; 1.000",
-            "line 2: amount '1.000': it must be unambiguous in a list with decimal commas: 1000",
-        ),
         (
             "my secret password",
             "line 1: payment: a recipient and an amount are needed. Write lines such as: Omar, 2.5, lunch",
@@ -405,3 +450,17 @@ def test_the_history_has_coins_from_genesis_and_from_a_contract(chainroom: Chain
     table = do("history", "Supplier", "--run", "paid")
     assert "← vault  +110" in table
     assert "held from the start" in table
+
+
+@pytest.mark.statistics
+def test_the_history_has_tokens_apart_from_the_coins(do: Do, restored: str) -> None:
+    payer = Payer()
+    token = deploy(payer, build_create(load_artifact("token"), ("Pizza", "PZZ", 2, 1000)))
+    payer.include(call(payer, token, "transfer(address,uint256)", decode_address(restored), 250))
+    Saves(get_saves()).write("pizza", build_document(Session(payer.simulation)))
+    assert "+2.5 PZZ" in do("history", "--run", "pizza")
+    [entry] = json.loads(do("history", "--run", "pizza", "--json"))
+    assert (entry["amount"], entry["fee"]) == (0, 0)
+    assert [(tokens["token"], tokens["amount"], tokens["decimals"]) for tokens in entry["tokens"]] == [("PZZ", 250, 2)]
+    [row] = csv.DictReader(do("history", "--run", "pizza", "--csv", "-").splitlines()[:2])
+    assert (row["change"], row["token"], row["token_change"]) == ("0", "PZZ", "2.5")

@@ -50,7 +50,6 @@ def test_the_solution_passes_each_stage(check, stage, claim) -> None:
 
 
 @pytest.mark.parametrize("name", MISTAKES)
-@pytest.mark.sampled
 def test_a_mistake_fails_within_100_runs(check, name) -> None:
     stage, answers, complaint = MISTAKES[name]
     result = check(solve(stage, **answers))

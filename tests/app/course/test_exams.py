@@ -127,7 +127,6 @@ def test_a_tick_marks_what_should_have_been_picked_and_a_cross_never_does(name: 
 
 @pytest.mark.statistics
 @pytest.mark.parametrize("exam", EXAMS.values(), ids=EXAMS)
-@pytest.mark.sampled
 def test_neither_guessing_nor_a_recipe_passes(exam) -> None:
     odds = exam_odds.average([exam_odds.measure_task(name, 100 if IS_FULL else 25) for name in exam.tasks])
     assert odds.solved == 1

@@ -7,11 +7,12 @@ import socket
 import subprocess
 import sys
 from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
 from pathlib import Path
 
 import httpx2
 import pytest
-import pytest_asyncio
+from starlette.types import ASGIApp
 from websockets.asyncio.client import connect
 
 from app.base.storage.saves import Saves
@@ -23,12 +24,13 @@ from chain.analytics.analysis import Analysis
 from chain.analytics.market import build_candles
 from chain.analytics.portfolio import read_portfolio
 from chain.simulation.signer import Signer
-from chain.units import MINUTE, TimeUs
+from chain.units import MINUTE, SECOND, TimeUs
 from tests.helpers.quiet_pilot import PATIENCE_S
 from tests.helpers.runs import begin
 
 Ask = Callable[..., httpx2.AsyncClient]
 MANUAL = Path(__file__).parents[3] / "docs" / "analytics.md"
+SLOT = 6 * SECOND
 
 
 @pytest.fixture
@@ -39,16 +41,38 @@ def host(saves: Saves) -> SessionHost:
     return SessionHost(session, saves)
 
 
-@pytest_asyncio.fixture
-async def port(host: SessionHost, access: Authenticator) -> AsyncIterator[int]:
-    """A local server with a run that continues."""
+@asynccontextmanager
+async def serve(host: SessionHost, api: ASGIApp) -> AsyncIterator[int]:
+    """Serve a run on this computer, and yield the port."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        server = Server(build_api(host, access))
+        server = Server(api)
         serving, running = (asyncio.create_task(coroutine) for coroutine in (server.serve([listener]), host.run()))
-        yield listener.getsockname()[1]
-        server.should_exit = True
-        running.cancel()
-        await asyncio.gather(serving, running, return_exceptions=True)
+        try:
+            yield listener.getsockname()[1]
+        finally:
+            server.should_exit = True
+            running.cancel()
+            await asyncio.gather(serving, running, return_exceptions=True)
+
+
+def make_blocks_on_polling(host: SessionHost, api: ASGIApp) -> ASGIApp:
+    """Go on to the next block whenever a client asks the same thing again.
+
+    The clock stops at the worst moment for it: the block is on the best chain, but only its maker has it.
+    """
+    host.session.is_playing = False
+    last_path = None
+
+    async def answer(scope, receive, send):
+        nonlocal last_path
+        if scope.get("method") == "GET" and scope["path"] == last_path:
+            host.session.simulation.run_until((host.now_us // SLOT + 1) * SLOT)
+            host.session.go_live()
+        last_path = scope.get("path")
+        await api(scope, receive, send)
+
+    answer.max_body_bytes = api.max_body_bytes
+    return answer
 
 
 async def test_the_api_returns_the_results_of_the_analysis(host: SessionHost, ask: Ask) -> None:
@@ -78,30 +102,32 @@ async def test_the_api_returns_the_results_of_the_analysis(host: SessionHost, as
     assert (await reader.get(f"/analytics/prices?interval_s={10**30}")).status_code == 422
 
 
-async def test_broadcasts_analytics_to_subscribers(access: Authenticator, port: int) -> None:
-    async with connect(f"ws://127.0.0.1:{port}/api/v1/live?token={access.issue('reader', 'one')}") as follower:
-        async with asyncio.timeout(PATIENCE_S):
-            while "analytics" not in (message := json.loads(await follower.recv())):
-                assert message["events"]
+async def test_broadcasts_analytics_to_subscribers(host: SessionHost, access: Authenticator) -> None:
+    async with (
+        serve(host, build_api(host, access)) as port,
+        connect(f"ws://127.0.0.1:{port}/api/v1/live?token={access.issue('reader', 'one')}") as follower,
+        asyncio.timeout(PATIENCE_S),
+    ):
+        while "analytics" not in (message := json.loads(await follower.recv())):
+            assert message["events"]
     assert {signal["name"] for signal in message["analytics"]["signals"]} == {"trend", "momentum", "anomaly"}
 
 
 async def test_the_agent_of_the_manual_trades_and_explains_itself(
-    host: SessionHost, access: Authenticator, port: int, ask: Ask
+    host: SessionHost, access: Authenticator, ask: Ask
 ) -> None:
     program = re.findall(r"```python\n(import json.*?)```", MANUAL.read_text(encoding="utf-8"), re.DOTALL)[0]
-    arguments = f"http://127.0.0.1:{port}", access.issue("participant", "agent"), "07" * 32
-    agent = await asyncio.create_subprocess_exec(sys.executable, "-c", program, *arguments, stdout=subprocess.PIPE)
-    async with asyncio.timeout(PATIENCE_S):
+    async with serve(host, make_blocks_on_polling(host, build_api(host, access))) as port, asyncio.timeout(PATIENCE_S):
+        arguments = f"http://127.0.0.1:{port}", access.issue("participant", "agent"), "07" * 32
+        agent = await asyncio.create_subprocess_exec(sys.executable, "-c", program, *arguments, stdout=subprocess.PIPE)
         output = (await agent.communicate())[0].decode()
     assert agent.returncode == 0
     first, last = map(int, re.findall(r"from block (\d+) to (\d+)", output)[0])
     assert first < last <= host.world.get_canonical().height
     swap = re.findall(r"swap_exact_in (\w+)", output)[0]
-    async with asyncio.timeout(PATIENCE_S):
-        while (found := (await ask().get(f"/transactions/{swap}")).json())["block"] is None:
-            await asyncio.sleep(0.2)
-    assert found["error"] == ""
+    host.session.simulation.run_until(host.now_us + MINUTE)
+    host.session.go_live()
+    assert (await ask().get(f"/transactions/{swap}")).json()["error"] == ""
     seller = read_portfolio(Analysis(host.session.simulation).open_view(), Signer(b"\7" * 32).address)
     assert {holding["name"]: holding["amount"] > 0 for holding in seller["holdings"]} == {
         "coins": True,

@@ -41,7 +41,6 @@ def check_gifts(world: World, *extra: tuple[Address, int]) -> None:
 
 
 @pytest.mark.parametrize("seed", range(8))
-@pytest.mark.sampled
 async def test_everyone_who_joins_in_a_split_gets_the_coins_once(
     seed: int, saves: Saves, access: Authenticator
 ) -> None:
@@ -51,6 +50,7 @@ async def test_everyone_who_joins_in_a_split_gets_the_coins_once(
     group.run(10 * MINUTE)
     check_gifts(host.world)
 
+    assert await host.close() == ""
     larger = SessionHost(grow(host.session, 60), saves)
     Class(larger, access).run(10 * MINUTE)
     check_gifts(larger.world)

@@ -2,7 +2,6 @@
 
 import json
 import shutil
-import time
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -10,8 +9,8 @@ import pytest
 
 from app.base.storage.errors import StorageError
 from app.base.storage.paths import get_home
+from app.run.classes.record import read_records
 from app.run.saves.class_files import erase_files
-from app.run.saves.saved_classes import list_class_runs
 from app.server.classroom.keys import FILE_NAME, ClassKeys
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
@@ -56,7 +55,7 @@ async def test_continuing_a_class_leaves_the_clock_to_its_lesson(saves, access, 
 @pytest.mark.quick
 @pytest.mark.parametrize(("least", "nodes"), [(11, 12), (13, 13)])
 async def test_a_new_class_has_as_many_seats_as_the_last(saves, access, monkeypatch, least: int, nodes: int) -> None:
-    monkeypatch.setattr("app.server.classroom.lifecycle.CLASS_NODES", least)
+    monkeypatch.setattr("app.server.classroom.steps.CLASS_NODES", least)
     async with open_class(saves, access, monkeypatch, []) as room:
         await room.do("teacher", "POST", "/class", name="later")
         assert room.host.world.node_count == nodes
@@ -140,12 +139,12 @@ async def test_a_class_that_cannot_be_deleted_stays_open(saves, access, monkeypa
 
 async def test_a_clock_that_was_ahead_does_not_choose_the_class(saves, access, monkeypatch) -> None:
     with pytest.MonkeyPatch.context() as ahead:
-        ahead.setattr("app.server.classroom.room.time", SimpleNamespace(time=lambda: 2**33, monotonic=time.monotonic))
+        ahead.setattr("app.server.classroom.keeping.time", SimpleNamespace(time=lambda: 2**33))
         async with open_class(saves, access, monkeypatch, ["Ana"]):
             pass
     async with open_class(saves, access, monkeypatch, []) as room:
         await room.do("teacher", "POST", "/class", name="later")
-    assert list_class_runs(saves)[0].stamp.name == "later"
+    assert read_records(saves)[0].name == "later"
 
 
 def test_each_class_has_its_link_and_a_released_one_keeps_its_own(serve, tmp_path: Path) -> None:

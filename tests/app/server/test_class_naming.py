@@ -112,7 +112,7 @@ async def test_whoever_took_a_listed_name_loses_its_code_on_removal(room: SmallC
     await room.do("teacher", "PUT", "/class/list", name="9b.csv", content=b64encode(LIST.encode("utf-16")).decode())
     assert "no names" in await room.refuse("teacher", "PUT", "/class/list", name="empty.csv", content="")
     await room.restart()
-    assert "school.example" not in room.classroom.build_notes()
+    assert "school.example" not in str(room.classroom.keeper.record)
     assert "wrong" in await room.refuse("", "POST", "/join/names", code="WRONG1")
     assert "class list" in await refuse_join(room, "Eve")
     await room.join("Zoë Müller", device="impostor")

@@ -1,10 +1,10 @@
 """Opinion polls are anonymous in all files, and everybody still has one vote."""
 
 import csv
-import json
 
 import pytest_asyncio
 
+from app.run.classes.record import read_records
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
 from app.server.host import SessionHost
@@ -34,19 +34,18 @@ async def read_counts(room):
     return (await room.do("GET", "/class"))["question"]["counts"]
 
 
-def read_journalled(saves):
-    """Return the question in the journal's last notes, which a save has too."""
-    [journal] = saves.directory.glob("*.journal")
-    views = [json.loads(line)["view"] for line in journal.read_bytes().splitlines()]
-    return [json.loads(view["notes"])["question"] for view in views if "notes" in view][-1]
+def read_recorded(saves):
+    """Return the question in the class's record."""
+    [record] = read_records(saves)
+    return record.question
 
 
-async def test_the_journal_is_the_same_whoever_has_cast_a_vote(room, saves):
+async def test_the_record_is_the_same_whoever_has_cast_a_vote(room, saves):
     await vote(room, 0, 1)
-    by_ana = read_journalled(saves)
+    by_ana = read_recorded(saves)
     await room.do("POST", "/class/questions/1/again")
     await vote(room, 2, 1)
-    assert read_journalled(saves) == by_ana | {"number": 2}
+    assert read_recorded(saves) == by_ana | {"number": 2}
     assert by_ana["former_votes"] == [1]
     assert {person["trouble"] for person in (await room.do("GET", "/class"))["participants"]} == {""}
 

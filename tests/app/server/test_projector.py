@@ -161,3 +161,37 @@ def list_extremes() -> list[tuple[str, dict, dict]]:
         ("lobby", {"names": [f"{number:03d} {NAMES[0][4:]}" for number in range(200)]}, {}),
         ("podium", {"podium": [{"names": NAMES[:count], "right": 12, "blocks": 100} for count in (1, 5, 40)]}, {}),
     ]
+
+
+async def test_a_map_is_not_drawn_with_the_state_of_another_run(serve, open_page) -> None:
+    served = serve("--class", "--seed", "5")
+    teacher, screen = [await open_page(PROJECTOR) for _ in range(2)]
+    await teacher.goto(served.teacher)
+    await expect(teacher.get_by_role("link", name="projector")).to_be_visible()
+    async with connect(served.url, await teacher.evaluate("sessionStorage.chainroom")) as api:
+
+        async def begin_lesson_first(route):
+            (await api.put("/class/lesson", json={"name": "forks"})).raise_for_status()
+            await route.continue_()
+
+        for name in ("Ana", "Ben", "Cleo", "Dev", "Eva", "Finn"):  # the last have nodes that the lesson lacks
+            (await api.post("/join", json={"code": served.code, "name": name})).raise_for_status()
+        (await api.put("/class/scene", json={"scene": "chain"})).raise_for_status()
+        (await api.post("/run/actions", json={"text": "partition half"})).raise_for_status()  # so that it shows the map
+        await screen.route("**/class/map", begin_lesson_first, times=1)
+        await open_projector(teacher, screen)
+        await expect(screen.locator("#title")).to_contain_text("Forks")
+
+
+async def test_a_page_goes_on_after_a_state_that_it_could_not_draw(serve, open_page) -> None:
+    served = serve("--class", "--seed", "5")
+    teacher, screen = [await open_page(PROJECTOR) for _ in range(2)]
+    await screen.add_init_script("addEventListener('unhandledrejection', (event) => event.preventDefault())")
+
+    async def spoil(route):
+        await route.fulfill(json=await (await route.fetch()).json() | {"stage": None})
+
+    await screen.route("**/class/screen", spoil, times=1)
+    await teacher.goto(served.teacher)
+    await open_projector(teacher, screen)
+    await expect(screen.locator("#screen")).to_have_attribute("data-scene", "lobby")

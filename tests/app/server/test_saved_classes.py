@@ -228,13 +228,14 @@ async def test_an_unreadable_journal_is_named_and_kept(
     assert journal.read_bytes() == b"".join(lines)
     assert journal.name in notices[0]
     assert count_people(folder, notices) == people
-    assert len(notices) == (2 if b"rules" in old else 1), "damage is reported once; an update can read a newer journal"
+    reports = [notice for notice in notices if journal.name in notice]
+    assert len(reports) == (2 if b"rules" in old else 1), "damage is reported once; an update can read a newer journal"
 
 
 async def test_two_payments_into_a_saved_class_lose_no_data(saves: Saves, tmp_path: Path) -> None:
     assert not await (await begin_class(saves, "Ana")).close()
     document = saves.read("last")
-    kept = [*(entry for entry in document["highlights"] if entry["kind"] == "notes")]
+    kept = [entry for entry in document["highlights"] if entry["kind"] == "tag"]
     kept.append({"time_us": 0, "kind": "of a later release", "text": "stays"})
     saves.write("lesson", document | {"highlights": kept}, other_tables={"later": {"1": {"a": 1}}})
     home = tmp_path / "wallet"

@@ -14,6 +14,7 @@ from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
 from tests.app.conftest import get_text
 from tests.app.server.test_class_lifecycle import find_traces
+from tests.helpers.class_client import get_room
 from tests.helpers.quiet_pilot import in_menu, wait_until
 from tests.helpers.wallet_player import play
 
@@ -36,7 +37,7 @@ async def test_a_class_is_paused_while_the_terminal_shows_something_else(
             for name in ("Ben", "Ana"):
                 token = (await client.post("/join", json={"code": code, "name": name})).json()
             client.headers["Authorization"] = f"Bearer {token}"
-            room = program.session.notes
+            room = get_room(program)
             program.session.speed = 100
             await wait_until(lambda: len(room.host.world.tree) > 6)
             if way == "recording":
@@ -77,7 +78,7 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
             joined = await client.post("/join", json={"code": code, "name": "Ana"})
             assert joined.status_code == 201
             assert "Ana" in [owner.name for owner in program.session.simulation.world.tables.owners.values()]
-            room = program.session.notes
+            room = get_room(program)
             await pilot.press("escape")
             await wait_until(lambda: "Ana" in get_text(program))
             await pilot.press("f")  # from the list, where faults refer to nodes as users type them
@@ -127,7 +128,7 @@ async def test_a_class_joins_a_recording_at_its_end_and_the_teacher_hears_of_the
     async with play(tmp_path, document=Saves(get_shipped_saves()).read("a-fork")) as player:
         await player.press(*in_menu("Let others join"))
         await player.see("the captions may not fit")
-        room = player.session.notes
+        room = get_room(player.app)
         async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1", timeout=None) as client:
             assert (await client.post("/join", json={"code": room.codes.compute(), "name": "Ana"})).status_code == 201
         assert (room.host.world.node_count, room.host.hold) == (40, "")
@@ -143,7 +144,7 @@ async def test_the_serving_terminal_takes_no_students_step_for_its_own(tmp_path,
         await pilot.press(*in_menu("Let others join"))
         await wait_until(lambda: isinstance(program.screen, Dialog))
         await pilot.press("escape")
-        room = program.session.notes
+        room = get_room(program)
         async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1", timeout=None) as client:
             for name in ("Ben", "Ana"):
                 (await client.post("/join", json={"code": room.codes.compute(), "name": name})).raise_for_status()

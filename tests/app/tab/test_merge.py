@@ -19,7 +19,9 @@ from app.views.wallet.address_book import AddressBook
 from app.views.wallet.labels import LabelBook
 from app.views.wallet.scheduled_payments import Schedule
 from chain.ledger.actions import Transfer
+from chain.replay import Bookmark, record
 from chain.wallet.secret import Secret
+from tests.helpers.runs import begin
 
 PHRASES = {
     "Maya": "abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about",
@@ -40,7 +42,7 @@ def fill(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Fill:
         keystore = Keystore(home / "wallet.json", cost=CHEAPEST)
         account = keystore.create(Secret(PHRASES[user]), Secret("violet tractor 81"), label=user)
         for name in (LAST, "homework"):
-            run = {"scenario": {"name": "quiet"}, "seed": f"{user} {name}", "commands": [], "bookmarks": []}
+            run = record(begin("quiet", 1, seconds=1), (Bookmark(0, f"{user} {name}"),))
             Saves(home / "saves").write(name, run)
         AddressBook(home / "contacts.json").add("Friend", account.address_text)
         LabelBook(home / "labels.json").set_transaction_label(PAYMENT, f"{user}'s rent")
@@ -69,9 +71,9 @@ def test_keeps_both_sides_of_every_conflict(fill: Fill) -> None:
     settings = Settings(home / "settings.json")
     assert Keystore(choose_path(home, settings)).get_accounts()[0].label == "Omar"
     saves = Saves(home / "saves")
-    seeds = {entry.summary["seed"] for entry in saves.get_entries()}
-    assert seeds == {"Maya last", "Maya homework", "Omar last", "Omar homework"}
-    assert saves.read(LAST)["seed"] == "Omar last"
+    captions = {saves.read(entry.name)["bookmarks"][0]["name"] for entry in saves.get_entries()}
+    assert captions == {"Maya last", "Maya homework", "Omar last", "Omar homework"}
+    assert saves.read(LAST)["bookmarks"][0]["name"] == "Omar last"
     assert [contact.label for contact in AddressBook(home / "contacts.json").contacts] == ["Friend", "Friend-imported"]
     assert LabelBook(home / "labels.json").get_transaction_label(PAYMENT) == "Maya's rent / Omar's rent"
     assert len(Schedule(home / "schedule.json").entries) == 2

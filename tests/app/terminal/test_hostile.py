@@ -17,7 +17,7 @@ from app.base.entities import Entity
 from app.base.models import Explanation
 from app.base.storage.paths import get_saves
 from app.run.address_holders import Holders
-from app.run.contracts.tokens import list_tokens
+from app.run.payments.tokens import list_tokens
 from app.terminal.views.explorer.tampering import TamperPage
 from app.views.explorer.pages import LISTS
 from chain.contracts.abi import encode_arguments
@@ -160,7 +160,7 @@ async def search_and_tamper(app: StillApp, pilot: Pilot[None], simulation: Simul
     get_saves().mkdir(parents=True, exist_ok=True)
     for name in (f"{MARKUP.replace('/', '')}\u202e", "broken"):
         (get_saves() / f"{name}.json").write_text(HOSTILE, encoding="utf-8")
-    for ask in ("timeline.saved_runs:ask_save", "timeline.saved_runs:ask_open"):
+    for ask in ("timeline.saved_runs:ask_save", "timeline.run_list:ask_open"):
         app.action_page(ask)
         await pilot.pause()
         check_harmless(app, ask)

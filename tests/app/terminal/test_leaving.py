@@ -275,7 +275,6 @@ def read_manual() -> str:
 
 
 @pytest.mark.parametrize(("setting", "way"), CASES)
-@pytest.mark.sampled
 async def test_what_was_written_is_there_after_leaving(
     home: Path, setting: str, way: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -155,7 +155,7 @@ class Clicker(Newcomer):
         self.click_text(row.search(shown)[0], "Go on with")  # the note below the list may begin with the same title
 
     def choose_save(self, name: str, expected: str) -> None:
-        self.click_text(f"  {name}   ", expected)
+        self.click_text(f"└ {name} ", expected)
 
     def press_button(self, title: str, expected: str, steps: str = "") -> str:
         return self.click_text(title, expected)
@@ -212,7 +212,6 @@ def list_cases() -> list[tuple[type[Newcomer], str]]:
 
 
 @pytest.mark.parametrize(("kind", "protocol"), list_cases())
-@pytest.mark.sampled
 def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp_path: Path) -> None:
     other = NAMES[NAMES.index(protocol) - 1]
     with closing(Terminal(tmp_path, columns=80, rows=24)) as terminal:
@@ -230,7 +229,7 @@ def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp
         user.choose_in_menu("Save the run", "Save  ↵")
         user.fill({"name": "my first run"})
         user.press_button("Save  ↵", NO_DIALOG)
-        user.choose_in_menu("Replay or open a run", "saved by you")
+        user.choose_in_menu("Replay or open a run", "your network")
         user.choose_save("my first run", "replaying")
 
     run = json.loads((tmp_path / "saves" / "my first run.json").read_bytes())["run"]["1"]

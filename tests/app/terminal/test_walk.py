@@ -227,7 +227,6 @@ async def walk(still_app, home, protocol, seed, count):
 
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("protocol", rank_protocols())
-@pytest.mark.sampled
 async def test_a_long_walk_shows_only_the_open_run(still_app, tmp_path, protocol, seed):
     await walk(still_app, tmp_path, protocol, seed, ACTIONS)
 

@@ -1,5 +1,6 @@
-"""SCORM packages. tests/browser/test_embedding.py runs one on a platform."""
+"""SCORM packages. tests/browser/test_marks.py runs one on a platform."""
 
+import re
 import zipfile
 from pathlib import Path
 from xml.etree import ElementTree
@@ -10,6 +11,7 @@ from click.testing import CliRunner, Result
 from app.cli.root import cli
 from app.course.homework.suspended import count_longest
 from app.course.sets import build_set
+from app.web.scorm import FOLDER, MODULES, build_script
 from tests.helpers.web_lessons import LESSON
 
 SITE = "https://example.org/chainroom"
@@ -38,6 +40,14 @@ def test_the_manifest_launches_one_page_and_lists_every_file() -> None:
     assert manifest.findtext("metadata/schemaversion", namespaces=NAMESPACES) == "1.2"
     assert (resource.get(SCORM_TYPE), resource.get("identifier")) == ("sco", item.get("identifierref"))
     assert item.findtext("title", namespaces=NAMESPACES) == "The short path"
+
+
+def test_the_script_joins_all_modules_without_a_clash_of_names() -> None:
+    assert set(MODULES) == {path.name for path in FOLDER.glob("*.js")}
+    script = build_script()
+    names = re.findall(r"^(?:async )?(?:function|const|let|class) (\w+)", script, re.MULTILINE)
+    assert len(names) == len(set(names)) > 40
+    assert not re.search(r"^(import|export) ", script, re.MULTILINE)
 
 
 def test_refuses_more_progress_than_a_platform_can_keep(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -61,7 +61,6 @@ def list_sent(run, explanation, lane: str) -> list[tuple[str, int, str, float]]:
 
 
 @pytest.mark.parametrize(("name", "mistake", "way", "clue"), MISTAKES, ids=[" ".join(row[:2]) for row in MISTAKES])
-@pytest.mark.sampled
 def test_all_that_is_said_about_a_mistake_is_true(name, mistake, way, clue) -> None:
     run = fail(load(read_source(name, mistake)), way)
     explanation = explain_failure(run)

@@ -9,8 +9,8 @@ from app.course.probe import Probe
 from app.run.actions.language import find_address
 from app.run.blocks.index import get_index
 from app.run.blocks.movements import AssetMovement
-from app.run.contracts.tokens import Token, TokenReader, encode_call, get_token
 from app.run.payments.refusals import list_refused
+from app.run.payments.tokens import Token, TokenReader, encode_call, get_token
 from app.run.payments.transaction_view import Submission, TransactionView, TransactionViews
 from chain.contracts.abi import SELECTOR_BYTES
 from chain.contracts.library import iter_names

@@ -14,7 +14,7 @@ from app.figures.model import COMMIT, Part, State
 from app.figures.queue import QueueFigure, Row
 from app.run.actions.accounts import LEARNER, read_lesson_account
 from app.run.actions.swaps import Bot, Pool, Swap, find_bot, list_waiting_swaps, read_swap
-from app.run.contracts.tokens import Token
+from app.run.payments.tokens import Token
 from chain.errors import InvalidInput
 from chain.theory.amm import compute_amount_out
 

@@ -6,7 +6,7 @@ from app.course.probe import Probe
 from app.course.subjects.planning import iter_calls_of
 from app.course.subjects.subject import Moment
 from app.run.actions.language import find_account, find_address
-from app.run.contracts.tokens import Token, TokenReader
+from app.run.payments.tokens import Token, TokenReader
 from chain.contracts.evm.message import Message
 from chain.contracts.evm.transaction import execute_message
 from chain.errors import InvalidInput

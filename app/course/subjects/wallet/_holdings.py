@@ -16,9 +16,9 @@ from app.run.actions.language import find_address
 from app.run.address_holders import Holders, write_short_address
 from app.run.blocks.index import get_index
 from app.run.contracts.approvals import list_approvals
-from app.run.contracts.tokens import read_holdings
+from app.run.payments.token_payments import iter_logged_payments, iter_token_transactions
+from app.run.payments.tokens import Token, get_token, read_holdings
 from app.run.payments.transaction_view import TransactionView, TransactionViews
-from app.views.contracts.token_history import iter_token_payments
 from app.views.wallet.balances import list_payments
 from app.views.wallet.card import build_asset
 from chain import units
@@ -105,10 +105,16 @@ class Holdings:
                 )
 
     def _iter_tokens(self) -> Iterator[tuple[int, Listed]]:
-        for payment in iter_token_payments(self.views, self.address, MAX_SEARCHED):
+        views = iter_token_transactions(self.views, self.address, MAX_SEARCHED)
+        for payment in (row for view in views for row in iter_logged_payments(view, self.address, self._find_token)):
+            tokens = str(payment.tokens)
             part = f"log {payment.part}"
-            row, party = self._list(payment.view, part, payment.other, payment.tokens, is_sent=payment.is_outgoing)
-            yield payment.time_us, Listed(replace(row, tags=(*row.tags, f"tokens={payment.tokens}")), party)
+            row, party = self._list(payment.view, part, payment.other, tokens, is_sent=payment.is_outgoing)
+            yield payment.time_us, Listed(replace(row, tags=(*row.tags, f"tokens={tokens}")), party)
+
+    def _find_token(self, address: Address) -> Token | None:
+        """Return a token under its own symbol, as common wallets show it. Imitations rely on that."""
+        return get_token(self.probe.world, address, self.probe.at_us)
 
     def _list(self, view: TransactionView, part: str, other: Address | None, amount: str, *, is_sent: bool) -> Listed:
         state: State = "pending" if view.is_waiting else "plain"

@@ -11,10 +11,10 @@ from app.figures.wallet import AddressLine, Bar, Caution, Review
 from app.run.actions.accounts import LEARNER, read_lesson_account
 from app.run.actions.language import NODE, build_own_action
 from app.run.contracts.preview import build_preview
-from app.run.contracts.tokens import get_token
 from app.run.lookalikes import split_difference
 from app.run.payments.fee_estimates import compute_fees
 from app.run.payments.signing_warnings import SigningWarning, find_party, is_approval
+from app.run.payments.tokens import get_token
 from chain.contracts.library import load_artifact
 from chain.errors import InvalidInput
 from chain.ledger.actions import Action, Call, Transfer

@@ -39,10 +39,10 @@ from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.failures import LARGE_BLOCKS
 from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether
 from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp, reads_time
-from app.run.contracts.tokens import Token, get_token
 from app.run.contracts.values import join_fields, parse_payment, parse_value, write_value
 from app.run.engine_thread import run_in_turns
 from app.run.payments.payment import FAUCET_AMOUNT
+from app.run.payments.tokens import Token, get_token
 from app.run.saves.starting import Source, read_shipped_scenario
 from app.run.session import PAST
 from app.terminal.shell.dialogs import ChoiceDialog

@@ -3,12 +3,8 @@
 The contracts' modules are imported on first use, so that they don't delay a run without any.
 """
 
-from functools import cache, partial
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
-from app.run.blocks.index import get_index
-from app.run.payments.payment import Payment
-from app.run.payments.transaction_view import TransactionViews
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from chain.ledger.actions import Call, Create
@@ -18,8 +14,6 @@ from chain.units import Address
 if TYPE_CHECKING:
     from app.run.contracts.calls import CallRow
     from app.run.payments.signing_warnings import Preview
-
-MAX_TOKEN_PAYMENTS: Final = 100
 
 
 class LibraryLookup:
@@ -49,16 +43,3 @@ class LibraryLookup:
 
         app = self._app
         return name_code(action, app.world, app.run_shown.cursor_us, get_library(), get_holders(app, app.world))
-
-    def list_token_payments(self, owner: Address) -> list[Payment]:
-        """Return the token transfers from and to an account, as the wallet's node sees them, newest first."""
-        app = self._app
-        if owner not in get_index(app.world).token_transfers:
-            return []
-        from app.views.contracts.token_history import iter_pending_token_payments, iter_token_payments
-        from app.views.wallet.holdings import find_token
-
-        views = TransactionViews(app.world, app.run_shown.cursor_us, app.payments.node)
-        find = cache(partial(find_token, views, owner))
-        pending = iter_pending_token_payments(views, owner, find)
-        return [*pending, *iter_token_payments(views, owner, MAX_TOKEN_PAYMENTS, find)]

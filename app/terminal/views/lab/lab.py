@@ -9,7 +9,7 @@ import asyncio
 import time
 import tomllib
 from collections.abc import Sequence
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from pathlib import Path
 from typing import Final
 
@@ -38,6 +38,7 @@ from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.terminal.widgets.run_memory import LASTING, OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
+from app.terminal.widgets.workers import start_worker
 from app.views.lab import scoreboard as present
 from app.views.lab.experiments import COMPARE, EXPERIMENTS, Experiment, summarize_scores
 from chain.errors import ChainroomError, InvalidInput, InvalidScenario
@@ -238,8 +239,8 @@ class LabView(Panels, View):
             return
         chosen = tuple(self._chosen)
         seed = session.simulation.seed
-        self._worker = self.run_worker(
-            self._compare(forget_chain(scenario, seed), chosen, seed, until_us), exclusive=True
+        self._worker = start_worker(
+            self, partial(self._compare, forget_chain(scenario, seed), chosen, seed, until_us), exclusive=True
         )
         self._show_state()
 

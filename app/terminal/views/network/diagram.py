@@ -1,6 +1,6 @@
 """The message diagram of a protocol file, Tendermint or Raft, on which a failure of the tester opens."""
 
-from functools import cached_property
+from functools import cached_property, partial
 
 from textual import getters
 from textual.app import ComposeResult
@@ -17,6 +17,7 @@ from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.network.diagram_view import DiagramView, describe_failure
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.workers import start_worker
 from app.views.network.diagram.stepper import Stepper
 from app.views.network.diagram.words import explain_step
 from chain.trace import model
@@ -69,7 +70,7 @@ class DiagramPage(RunScreen):
                 self._next_slice.ask()
         elif session.awaited_us is None and not (self._is_explaining or session.is_busy):
             self._is_explaining = True
-            self.run_worker(self._explain(self._stepper), exclusive=True)
+            start_worker(self, partial(self._explain, self._stepper), exclusive=True)
         self._view.show(self._stepper)
 
     async def _explain(self, stepper: Stepper) -> None:

@@ -108,7 +108,8 @@ class NetworkView(Panels, View):
         most = MAX_EVENTS if is_scrolled else panel.canvas.height or MAX_EVENTS
         if self._panel_pace.is_due(session, node, is_shown, most, len(world.history.commands)):
             if is_shown:
-                panel.show(build_fields(session.simulation, node, at_us), build_events(session, node, at_us, most))
+                fields = build_fields(session.simulation, node, at_us, self.app.own_addresses)
+                panel.show(fields, build_events(session, node, at_us, most))
             self.fold()
 
     def get_panels(self) -> list[Panel]:

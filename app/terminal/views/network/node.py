@@ -97,7 +97,8 @@ class NodePage(Choosing, RunScreen):
         if self.pace.is_due(session, self.node):
             panel = self.query_one(NodePanel)
             panel.border_title = describe_node(world, self.node)
-            panel.show(build_fields(simulation, self.node, at_us), build_events(session, self.node, at_us))
+            fields = build_fields(simulation, self.node, at_us, self.app.own_addresses)
+            panel.show(fields, build_events(session, self.node, at_us))
             peers = build_peers_table(simulation, self.node, at_us)
             for name, table in (("peers", peers), ("mempool", build_mempool_table(world, self.node, at_us))):
                 widget = self.query_one(f"#{name}", VirtualTable)

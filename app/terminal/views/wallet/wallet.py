@@ -254,7 +254,7 @@ class WalletView(Panels, View):
         holders = get_holders(self.app, payments.world)
         self._show_side(accounts, views, account, holders)
         self._show_account(session, account, view, holders)
-        listed = view.list_history(self.app.contract_lookup.list_token_payments(account.address))
+        listed = view.list_history()
         empty = ELSEWHERE if any(view.payments or view.balance.confirmed for view in views) else NO_PAYMENTS
         self.history.show_payments(listed, holders, empty, self.size.width)
         self._show_replacing()

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from app.base.formatting import plural
-from app.run.contracts.tokens import UNLIMITED, encode_call
 from app.run.payments.effects import Effects, Flow, Permission
 from app.run.payments.signing_warnings import Acquaintances, Preview, SigningWarning, find_warnings
+from app.run.payments.tokens import UNLIMITED, encode_call
 from app.views.explorer.inspector.ethereum import MAX_LISTED, RealEthereumTransaction
 from chain.contracts.evm.gas import BLOB_GAS
 from chain.ledger.actions import Action, Call, Create, Transfer

@@ -53,6 +53,8 @@ async function load(ticket = loading.open()) {
   const isNewRun = geography?.run !== seen.run;
   if (isNewRun && (role !== "teacher" || projected)) {
     const [land, positions] = await request("GET", "/class/map");
+    const { run } = await request("GET", PATHS[role]);
+    if (run !== seen.run) return load(ticket); // the map may be that of the next run, with fewer nodes
     geography = { run: seen.run, land, positions };
   }
   if (role === "teacher") {

@@ -103,8 +103,11 @@ function choosePollMs() {
 }
 
 async function follow() {
-  await refresh();
-  setTimeout(follow, choosePollMs());
+  try {
+    await refresh();
+  } finally {
+    setTimeout(follow, choosePollMs()); // one state that can't be drawn must not freeze the page
+  }
 }
 
 addEventListener("invalid", onInvalid, true);

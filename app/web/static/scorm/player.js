@@ -1,172 +1,23 @@
-// The page of a SCORM 1.2 package. It frames the lessons, and passes their progress on to the learning platform (LMS).
-// Packages stay on platforms for years, so this knows only the messages of docs/embedding.md. It is no module, since
-// those need the right content type from the platform's server.
-const MAX_SUSPEND_LETTERS = 4096;
-const MAX_STUDENT_LETTERS = 200;
-const PATIENCE_MS = 20_000;
-const NO_PLATFORM = "No learning platform answers, so your work is not graded. Open these lessons from your course.";
-const NOT_STORED = "Your course has not stored your latest progress. Check your connection, and keep this page open.";
-const NO_CREDIT = "Your course has opened this only for a look, so nothing that you do here is stored or graded.";
-const HOW_TO_GO_ON = "To go on, reload the whole page, or open these lessons from your course again.";
-const OUTDATED = `This page may not have your latest progress, so it has stopped. ${HOW_TO_GO_ON}`;
-const PLATFORM_FAILED = `Your course could not start these lessons. ${HOW_TO_GO_ON}`;
-const PREVIEW_STUDENT = "preview";
-const RETRY_MS = 10_000;
+// The page of a SCORM 1.2 package. It frames the lessons, and passes their progress on to the learning platform.
+// Packages stay on platforms for years, so this knows only the messages of docs/embedding.md. app/web/scorm.py joins
+// this folder's modules into one script, so their names must differ.
+import { frame, isStopped, reloadButton, setProblem, site } from "./banner.js";
+import { confirmCurrent, countUse, findProof, SUFFICIENT_PROOFS } from "./freshness.js";
+import { Note } from "./note.js";
+import { MAX_SUSPEND_LETTERS, Outbox } from "./outbox.js";
+import { beginSession, commit, endSession, getValue, platform } from "./platform.js";
 
-const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("lessons"));
-const site = new URL(frame.dataset.address ?? "");
-const openedMs = Date.now();
-const platform = findPlatform(window) ?? findPlatform(window.top?.opener) ?? findPlatform(window.opener);
-const api = platform?.API;
-/** Moodle writes the stored values into its page, so they are as old as that page. */
-const valuesReadMs = platform?.performance.timeOrigin;
-/** The progress that the platform has given to this page. */
-let given = "";
-/** The key under which this browser notes when one of its tabs last stored this student's progress. */
-let noteKey = "";
-/** Whether the platform takes the set for unfinished. */
-let isUnfinished = false;
-/** Whether this page has stopped for good. It then calls the platform no more. */
-let isStopped = false;
+const MAX_STUDENT_LETTERS = 200;
+const SITE_PATIENCE_MS = 20_000;
+const RETRY_MS = 10_000;
+const PREVIEW_STUDENT = "preview";
+const SCORE = "cmi.core.score.raw";
+const STATUS = "cmi.core.lesson_status";
+
 /** The text from which the lessons go on. */
 let suspended = "";
-/** @type {Record<string, string>} All that the platform should hold, by the names of its elements. */
-const wanted = {};
-/** Whether the work counts. Otherwise, none of it is written to the platform. */
-let isGraded = false;
-/** Whether the platform may lack some of that. */
-let isInDoubt = false;
-/** Whether this page can fetch itself, and so tell whether the platform is reachable. */
-let canProbe = false;
-let retryTimer = 0;
-
-function showProblem(text) {
-  if (isStopped) return;
-  /** @type {HTMLElement} */ (document.getElementById("problem")).textContent = text;
-}
-
-function stopWith(problem) {
-  showProblem(problem);
-  isStopped = true;
-  frame.hidden = true;
-}
-
-/** Return the window with the platform's API. It is around this one, or around the one that has opened it. */
-function findPlatform(view) {
-  if (!view) return null;
-  try {
-    if (view.API) return view;
-  } catch {
-    // a window of another origin
-  }
-  return view.parent === view ? null : findPlatform(view.parent);
-}
-
-const isTrue = (answer) => String(answer) === "true";
-const getValue = (name) => String(api.LMSGetValue(name) ?? "");
-
-/** After Back or Forward, and in a restored tab, a browser shows its old copy of the platform's page. */
-const isFromHistory = () => platform?.performance.getEntriesByType("navigation")[0]?.type === "back_forward";
-
-/** Return a number that stands for a text (FNV-1a), so that a shared browser holds nobody's ID or results. */
-function computeChecksum(text) {
-  return [...text].reduce((sum, letter) => Math.imul(sum ^ letter.codePointAt(0), 0x01000193) >>> 0, 0x811c9dc5);
-}
-
-/** The note is never resumed from, so a new attempt starts empty. */
-function tellOtherTabs() {
-  const progress = wanted["cmi.suspend_data"];
-  try {
-    if (progress) localStorage.setItem(noteKey, JSON.stringify({ atMs: Date.now(), sum: computeChecksum(progress) }));
-  } catch {
-    // the browser denies storage
-  }
-}
-
-/** Return whether other progress has been stored since the platform's page was loaded. */
-function isOvertaken() {
-  try {
-    const { atMs, sum } = JSON.parse(localStorage.getItem(noteKey) ?? "{}");
-    const isNewer = valuesReadMs < atMs && atMs <= Date.now(); // a clock that was set back must lock nobody out
-    return isNewer && sum !== computeChecksum(wanted["cmi.suspend_data"] ?? given);
-  } catch {
-    return false;
-  }
-}
-
-/** Stop if this page would overwrite newer progress. Return whether it may go on. */
-function confirmCurrent() {
-  if (isOvertaken()) stopWith(OUTDATED);
-  return !isStopped;
-}
-
-/** Return the time since the page was opened as a CMITimespan, `HH:MM:SS`. */
-function writeSessionTime() {
-  const seconds = Math.max(0, Math.floor((Date.now() - openedMs) / 1000));
-  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
-  return parts.map((part) => String(part).padStart(2, "0")).join(":");
-}
-
-/** Objectives are optional, so a platform may refuse them. Return whether it has taken all other values. */
-function setValues(values) {
-  const entries = Object.entries({ ...values, "cmi.core.session_time": writeSessionTime() });
-  const refused = entries.filter(([name, value]) => !isTrue(api.LMSSetValue(name, value)));
-  return refused.every(([name]) => name.startsWith("cmi.objectives."));
-}
-
-/** Store values at once, because browsers drop the requests of a page that is closing. Return whether that worked. */
-function commit(values) {
-  try {
-    return setValues(values) && navigator.onLine && isTrue(api.LMSCommit(""));
-  } catch {
-    return false; // a platform may pass on the error of its request
-  }
-}
-
-/** Return another value, which does no harm if it is the last to arrive. */
-function findStandIn(name, value) {
-  if (name.endsWith(".score.raw")) return Math.abs(Number(value) - 0.01).toFixed(2);
-  if (name.endsWith("status")) return value === "incomplete" ? "browsed" : "incomplete";
-  if (name === "cmi.core.exit") return "";
-  if (name.endsWith(".id")) return `${value}-`;
-  return value.length < MAX_SUSPEND_LETTERS ? `${value} ` : value;
-}
-
-/**
- * Moodle sends only the values that differ from its last request, whether that arrived or not. So after an outage,
- * each value has to change before it is sent again. Return whether that request has arrived.
- */
-function commitStandIns() {
-  const entries = Object.entries(wanted).map(([name, value]) => [name, findStandIn(name, value)]);
-  const isStored = commit(Object.fromEntries(entries));
-  setValues(wanted); // for whichever request comes next
-  return isStored;
-}
-
-function store() {
-  const isStored = (!isInDoubt || commitStandIns()) && commit(wanted);
-  tellOtherTabs();
-  if (!isStored) return doubt();
-  isInDoubt = false;
-  clearTimeout(retryTimer);
-  showProblem("");
-  if (canProbe) probe()?.catch(doubt); // without a connection, Moodle reports success
-}
-
-function doubt() {
-  if (!confirmCurrent()) return;
-  if (!isInDoubt) commitStandIns(); // so that leaving the page sends everything
-  isInDoubt = true;
-  showProblem(NOT_STORED);
-  clearTimeout(retryTimer);
-  retryTimer = setTimeout(retry, RETRY_MS);
-}
-
-function retry() {
-  if (isInDoubt && confirmCurrent()) store();
-}
-
-const probe = () => window.fetch?.("player.js", { method: "HEAD", cache: "no-store" });
+/** @type {{note: Note, outbox: Outbox} | null} Null unless the work counts. Then none of it is written. */
+let graded = null;
 
 /** Return the set's two numbers, as far as it has them, as objectives. */
 function listObjectives({ lessons_percent: lessons, exam_percent: exam }) {
@@ -178,95 +29,119 @@ function listObjectives({ lessons_percent: lessons, exam_percent: exam }) {
   ]);
 }
 
-function keep(report) {
-  const correctsStatus = report.is_complete && isUnfinished;
-  if ((report.state === suspended && !correctsStatus) || !confirmCurrent()) return;
-  suspended = report.state;
-  isUnfinished = !report.is_complete;
-  if (!isGraded) return;
-  if (report.state.length > MAX_SUSPEND_LETTERS) return showProblem(NOT_STORED);
+/** Return the elements that follow from the progress. */
+function buildResults(report) {
   const { score = report.percent } = report; // a site of 0.6.0 sends only the latter
-  Object.assign(wanted, Object.fromEntries(listObjectives(report)), {
-    "cmi.suspend_data": report.state,
-    ...(score !== null && { "cmi.core.score.raw": String(score) }),
-    "cmi.core.lesson_status": report.is_complete ? "completed" : "incomplete",
-  });
-  store();
+  return {
+    ...Object.fromEntries(listObjectives(report)),
+    ...(score !== null && { [SCORE]: String(score) }),
+    [STATUS]: report.is_complete ? "completed" : "incomplete",
+  };
+}
+
+/** Return whether the platform has another score or status. With a pass mark, it may have judged the score itself. */
+function needsRepair(results) {
+  const isScoreWrong = SCORE in results && Number.parseFloat(getValue(SCORE)) !== Number(results[SCORE]);
+  return isScoreWrong || ![results[STATUS], "passed", "failed"].includes(getValue(STATUS));
+}
+
+function keep(report) {
+  const isNew = report.state !== suspended;
+  suspended = report.state;
+  if (!graded || !confirmCurrent(graded.note)) return;
+  countUse();
+  if (report.state.length > MAX_SUSPEND_LETTERS) return setProblem("full");
+  const results = buildResults(report);
+  if (isNew) {
+    setProblem("lost", false);
+    graded.note.add(report.state);
+    graded.outbox.store({ "cmi.suspend_data": report.state, ...results });
+  } else if (needsRepair(results)) graded.outbox.store(results);
+}
+
+/** Return whom the lessons' numbers are drawn for. Unlike a name, the identifier is unique and stays the same. */
+function getStudent() {
+  const student = getValue("cmi.core.student_id") || getValue("cmi.core.student_name") || "student";
+  return student.slice(0, MAX_STUDENT_LETTERS);
+}
+
+/** Begin to store the work, if the page can prove enough. */
+function beginGraded(given, proof, status) {
+  const note = new Note(`${site.href} ${getStudent()}`, given);
+  const relation = note.compare(given);
+  if (!SUFFICIENT_PROOFS[relation].includes(proof)) return setProblem("outdated");
+  setProblem("lost", ["lacksUnconfirmed", "lacksConfirmed"].includes(relation));
+
+  const outbox = new Outbox(note);
+  graded = { note, outbox };
+  // Without "suspend", a platform may drop the progress.
+  const isNew = ["not attempted", "browsed"].includes(status);
+  outbox.store({ "cmi.core.exit": "suspend", ...(isNew && { [STATUS]: "incomplete" }) });
+
+  const check = () => confirmCurrent(note) && outbox.retry();
+  setInterval(check, RETRY_MS);
+  addEventListener("online", check);
+  addEventListener("storage", () => confirmCurrent(note));
+  // The platform's page has to notice first that it is visible again.
+  document.addEventListener("visibilitychange", () => setTimeout(check));
+  addEventListener("beforeunload", () => outbox.sendBeforeLeaving());
+}
+
+function beginUngraded(status) {
+  setProblem("noCredit");
+  // In any mode, Moodle takes leaving without a status for completion, and then opens the attempt only for review.
+  if (status === "not attempted") commit({ [STATUS]: "browsed" });
 }
 
 /** Begin the session, and return its student; empty if that fails. Unreadable progress must not be overwritten. */
-function connect() {
-  if (!api || !isTrue(api.LMSInitialize(""))) return "";
-  given = getValue("cmi.suspend_data").trim();
-  if (Number(api.LMSGetLastError()) !== 0) return "";
-  noteKey = `chainroom-scorm-${computeChecksum(`${site.href} ${getStudent()}`)}`;
-  if (!confirmCurrent()) return "";
-  addEventListener("storage", confirmCurrent);
+function connect(proof) {
+  const given = beginSession();
+  if (given === null) return "";
   addEventListener("pagehide", finish, { once: true });
   const mode = getValue("cmi.core.lesson_mode"); // optional, so it may be empty
-  isGraded = !["browse", "review"].includes(mode) && getValue("cmi.core.credit") !== "no-credit";
-  // In any mode, Moodle takes leaving without a status for completion, and then opens the attempt only for review.
-  const status = getValue("cmi.core.lesson_status") || "not attempted";
-  if (isGraded) beginStoring(status);
-  else if (status === "not attempted") commit({ "cmi.core.lesson_status": "browsed" });
+  const isGraded = !["browse", "review"].includes(mode) && getValue("cmi.core.credit") !== "no-credit";
+  const status = getValue(STATUS) || "not attempted";
+  if (isGraded) beginGraded(given, proof, status);
+  else beginUngraded(status);
   // With the student's own numbers, a preview would be a free try at the exam.
   if (!isGraded && mode !== "review") return PREVIEW_STUDENT;
   suspended = given;
   return getStudent();
 }
 
-function beginStoring(status) {
-  const isNew = ["not attempted", "browsed"].includes(status);
-  isUnfinished = isNew || status === "incomplete";
-  // Without "suspend", a platform may drop the progress.
-  Object.assign(wanted, { "cmi.core.exit": "suspend" }, isNew && { "cmi.core.lesson_status": "incomplete" });
-  isInDoubt = !commit(wanted);
-  probe()?.then(
-    () => (canProbe = true),
-    () => {},
-  );
-  addEventListener("online", retry);
-}
-
-/** Return whom the lessons' numbers are drawn for. Unlike a name, the identifier is unique and stays the same. */
-function getStudent() {
-  const student = getValue("cmi.core.student_id").trim() || getValue("cmi.core.student_name").trim() || "student";
-  return student.slice(0, MAX_STUDENT_LETTERS);
-}
-
 function finish() {
-  if (!confirmCurrent()) return; // finishing stores values too
-  stopWith(OUTDATED); // Back may bring this very page to life again
-  if (isInDoubt) tellOtherTabs();
-  if (isGraded) api.LMSSetValue("cmi.core.session_time", writeSessionTime());
-  api.LMSFinish("");
+  if (graded) confirmCurrent(graded.note);
+  if (isStopped()) return; // finishing stores values too
+  setProblem("outdated"); // Back may bring this very page to life again
+  graded?.outbox.setLastValues();
+  endSession();
 }
 
 function openLessons(student) {
-  const whyUngraded = student ? NO_CREDIT : NO_PLATFORM;
-  const usualProblem = isGraded ? "" : whyUngraded;
-  const unreachable = `The lessons don't load from ${site.origin}${site.pathname}. Check your connection, or tell your teacher.`;
-  const silenceTimer = setTimeout(showProblem, PATIENCE_MS, unreachable);
+  const silenceTimer = setTimeout(setProblem, SITE_PATIENCE_MS, "silent");
   addEventListener("message", ({ source, origin, data }) => {
     if (source !== frame.contentWindow || origin !== site.origin || data?.source !== "chainroom") return;
     if (data.type === "ready") {
       clearTimeout(silenceTimer);
-      showProblem(usualProblem);
-      const resume = { source: "chainroom", version: 1, type: "resume", state: suspended };
+      setProblem("silent", false);
+      const resume = { source: "chainroom", version: 1, type: "resume", state: suspended, wants_score: true };
       if (student) frame.contentWindow?.postMessage(resume, site.origin);
     } else if (data.type === "suspend") keep(data);
   });
-  showProblem(usualProblem);
+  setProblem("noPlatform", !student);
   frame.src = student ? `${site.href}&student=${encodeURIComponent(student)}` : site.href;
 }
 
 function begin() {
-  if (isFromHistory()) return stopWith(OUTDATED);
+  // The values are in the platform's page, which may be a frame.
+  reloadButton.addEventListener("click", () => (platform ?? window).location.reload());
   try {
-    const student = connect();
-    if (!isStopped) openLessons(student);
+    const proof = platform && findProof();
+    if (proof === "nothing") return setProblem("outdated");
+    const student = connect(proof);
+    if (!isStopped()) openLessons(student);
   } catch {
-    stopWith(PLATFORM_FAILED); // Moodle throws if this frame loads a second time within its page
+    setProblem("failed"); // Moodle throws if this frame loads a second time within its page
   }
 }
 

@@ -64,9 +64,9 @@ function reportProgress({ page }, before) {
 function reportSuspended({ page, hosted }, before) {
   const suspended = page.view?.suspended;
   if (!hosted || !suspended || suspended === before.page.view?.suspended) return;
-  // A host may have the progress of a finished set without knowing that it is finished.
-  const opensComplete = suspended.is_complete && !before.page.view?.suspended;
-  if (suspended.state === hosted.state && !opensComplete) return;
+  // A host may have the progress with a wrong score or status. It has to ask, since early packages store every report.
+  const mayRepair = !before.page.view?.suspended && (hosted.wantsScore || suspended.is_complete);
+  if (suspended.state === hosted.state && !mayRepair) return;
   tellHost("suspend", suspended);
   store.update({ hosted: { ...hosted, state: suspended.state } });
 }
@@ -96,7 +96,7 @@ function onMessage({ source, data }) {
   const list = findList(location.hash);
   const isResume = source === parent && data?.source === "chainroom" && data.type === "resume";
   if (!isResume || typeof data.state !== "string" || !list || !store.state.isWaiting) return;
-  store.update({ hosted: { state: data.state, list } });
+  store.update({ hosted: { state: data.state, list, wantsScore: data.wants_score === true } });
   store.update({ route: confine(store.state.route) });
 }
 

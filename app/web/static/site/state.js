@@ -76,7 +76,10 @@ export const store = createStore({
   isRevisit: Boolean(history.state),
   /** Whether the page is in a frame, and hasn't been clicked yet. */
   isWaiting: parent !== window,
-  /** @type {{state: string, list: string} | null} If the host keeps the progress: that, and the target of its set. */
+  /**
+   * If the host keeps the progress: that, the target of its set, and whether it wants the score at each opening.
+   * @type {{state: string, list: string, wantsScore: boolean} | null}
+   */
   hosted: null,
   /** Where the visitor has left the opening. */
   scene: history.state?.scene ?? 0,

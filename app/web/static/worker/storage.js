@@ -12,10 +12,12 @@ const DATABASE_VERSION = 21,
   STORE = "FILE_DATA",
   FOLDER_MODE = 0o40700;
 const RETRY_MS = 2000;
+const REOPEN_MS = 1000;
 const EXPORT = "Export your files before you close this tab.";
 const PROBLEMS = {
   taken: "chainroom is in use in another tab. Click or press a key here to save in this one again.",
   full: `this browser has no room for your files. ${EXPORT}`,
+  closed: `this browser has stopped storing the page's files. ${EXPORT}`,
   failed: `this browser doesn't store the page's files. Allow its cookies, in a frame also third-party ones. ${EXPORT}`,
 };
 
@@ -37,6 +39,7 @@ export class Storage {
   #queue = Promise.resolve();
   #nextSync;
   #retryAt = 0;
+  #reopening; // a timer, from when the browser closes the database until it is open again
   #reported;
   #failTransaction; // the latest one; the queue runs one at a time
 
@@ -77,7 +80,8 @@ export class Storage {
         this.#report(this.#isOwner || !this.#number ? "" : PROBLEMS.taken);
       } catch (error) {
         this.#retryAt = Date.now() + RETRY_MS;
-        this.#report(error?.name === "QuotaExceededError" ? PROBLEMS.full : PROBLEMS.failed);
+        if (this.#reopening) this.#report(PROBLEMS.closed);
+        else this.#report(error?.name === "QuotaExceededError" ? PROBLEMS.full : PROBLEMS.failed);
       }
     });
     return this.#nextSync;
@@ -223,6 +227,7 @@ export class Storage {
   // Run the requests that `ask` makes as one transaction, and return the results of those that it returns.
   async #transact(mode, ask) {
     if (this.#isDeleted) throw new Error("The database has been deleted.");
+    if (this.#reopening) throw new Error("The database is not open yet.");
     this.#database ??= await this.#open();
     const transaction = this.#database.transaction(STORE, mode);
     let requests;
@@ -251,6 +256,7 @@ export class Storage {
       request.onsuccess = () => {
         request.result.onclose = () => {
           this.#forget();
+          this.#reopen();
           // Chromium neither completes nor aborts a transaction that began while it was closing the database.
           this.#failTransaction?.(new Error("The browser has closed the database."));
         };
@@ -261,6 +267,19 @@ export class Storage {
         done(request.result);
       };
     });
+  }
+
+  // If Chromium is asked for a database while it clears it, it may never answer this worker again. So ask later, and
+  // outside the queue: the user must still get a warning, and be able to export.
+  #reopen() {
+    const adopt = (database) => {
+      if (!this.#reopening) return database.close(); // an earlier request was only slow
+      clearInterval(this.#reopening);
+      this.#reopening = undefined;
+      this.#database = database;
+      this.#retryAt = 0;
+    };
+    this.#reopening ??= setInterval(() => this.#open().then(adopt, console.warn), REOPEN_MS);
   }
 
   // The browser has closed the database and may have cleared it. All that this tab has counts as unsaved.

@@ -11,6 +11,7 @@ import pytest
 from app.base.storage.database import FileKind, write_tables
 from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, NewerFile, StorageError
 from app.base.storage.saves import IMPORT_LIMIT_BYTES, SAVE, Saves, check_name, fit_name, read_save_file
+from app.run.saves.transfer import export_save, import_save
 from chain.errors import InvalidInput
 
 RUN = {
@@ -145,8 +146,8 @@ def test_imports_an_exported_run(saves: Saves, tmp_path: Path) -> None:
     )
     assert saves.export("first-fork", tmp_path / "fork copy.json") == tmp_path / "fork copy.json"
     other = Saves(tmp_path / "other")
-    assert other.import_file(tmp_path / "one.json") == "one"
-    assert other.import_file(tmp_path / "fork copy.json", "renamed") == "renamed"
+    assert import_save(other, tmp_path / "one.json") == "one"
+    assert import_save(other, tmp_path / "fork copy.json", "renamed") == "renamed"
     assert other.read("one") == other.read("renamed") == RUN
 
 
@@ -157,10 +158,10 @@ def test_export_and_import_do_not_overwrite_by_default(saves: Saves, tmp_path: P
     with pytest.raises(ExistingFile):
         saves.export("one", target)
     assert target.read_text() == "dear aunt"
-    saves.export("one", target, overwrite=True)
+    export_save(saves, "one", target, None, overwrite=True)
     assert read_save_file(target) == RUN
     with pytest.raises(ExistingFile):
-        saves.import_file(target, "one")
+        import_save(saves, target, "one")
 
 
 @pytest.mark.parametrize(
@@ -181,7 +182,7 @@ def test_does_not_import_invalid_files(
     source = tmp_path / "strange.json"
     source.write_bytes(content)
     with pytest.raises(error, match=message):
-        saves.import_file(source)
+        import_save(saves, source)
     assert not saves.directory.exists()
     assert source.read_bytes() == content
 
@@ -191,7 +192,7 @@ def test_import_is_limited_in_size(saves: Saves, tmp_path: Path) -> None:
     with source.open("wb") as file:
         file.truncate(IMPORT_LIMIT_BYTES + 1)
     with pytest.raises(StorageError, match="is larger than the 268,435,456 bytes allowed"):
-        saves.import_file(source)
+        import_save(saves, source)
 
 
 def test_never_writes_a_save_that_it_cannot_read(saves: Saves, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -208,7 +209,7 @@ def test_never_writes_a_save_that_it_cannot_read(saves: Saves, monkeypatch: pyte
 
 def test_reports_a_missing_import_file(saves: Saves, tmp_path: Path) -> None:
     with pytest.raises(MissingFile, match="there is no such file"):
-        saves.import_file(tmp_path / "nothing.json")
+        import_save(saves, tmp_path / "nothing.json")
 
 
 def test_a_deeply_nested_run_is_rejected_or_stored_intact(saves: Saves, tmp_path: Path) -> None:
@@ -217,7 +218,7 @@ def test_a_deeply_nested_run_is_rejected_or_stored_intact(saves: Saves, tmp_path
         source = tmp_path / f"deep{depth}.json"
         source.write_text('{"chainroom":{"1":{"kind":"save","format":1}},"run":{"1":{"a":' + nested + "}}}")
         try:
-            name = saves.import_file(source)
+            name = import_save(saves, source)
         except StorageError:
             continue
         assert json.dumps(saves.read(name)["a"]).replace(" ", "") == nested

@@ -248,7 +248,6 @@ def test_the_desk_shows_what_practice_would_with_the_students_numbers(name: str,
 
 
 @pytest.mark.parametrize("name", ALL_TASKS)
-@pytest.mark.sampled
 def test_the_desk_shows_the_question_as_the_student_saw_it(name: str, tmp_path: Path) -> None:
     page = WebLesson(f"{name}&{ANA}", open_saves(tmp_path))
     seen = page.describe()["step"]

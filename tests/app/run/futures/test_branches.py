@@ -51,12 +51,12 @@ async def test_both_futures_are_kept_and_can_be_compared(start_still):
         assert listed == sorted(gaps.values(), reverse=True)[: len(listed)], "those that differ most come first"
         assert len(listed) > 1
 
-        await pilot.press(*in_menu("Futures"), "enter", "c")
+        await pilot.press(*in_menu("Futures"), "up", "f3")
         await app.wait_until(lambda: bool(app.screen.query(TextArea)))
         text = app.screen.query_one(TextArea).text
         assert "height" in text
-        assert "The other one is classroom." in app.get_text()
-        await pilot.press("escape", *in_menu("Futures"), "enter", "enter")
+        assert "The other one is “classroom”." in app.get_text()
+        await pilot.press("escape", *in_menu("Futures"), "up", "enter")
         await app.wait_until(lambda: app.run_shown is first)
         assert app.saves.read("classroom future 2")["digest"] == second.simulation.compute_digest()
 
@@ -79,13 +79,13 @@ async def test_one_key_jumps_to_the_moment_before_an_attack(start_still):
 async def test_a_future_can_be_renamed_and_deleted(start_still):
     async with start_still(seconds=60) as (app, pilot):
         first, second = await begin_another(app, pilot, 30 * SECOND)
-        await pilot.press(*in_menu("Futures"), "enter", "n")
-        await pilot.press("ctrl+u", *"calm", "enter")
+        await pilot.press(*in_menu("Futures"), "up", "f2", "ctrl+u", *"calm", "enter")
         await app.wait_until(lambda: first.tag.save.name == "calm")
-        assert {entry.name for entry in app.saves.get_entries() if not entry.is_shipped} == {"calm"}
-        await pilot.press(*in_menu("Futures"), "enter", "x")
+        await pilot.press("f8")
+        await app.wait_until(lambda: "“calm” will be deleted" in app.get_text())
+        await pilot.press("enter")
         await app.wait_until(lambda: app.futures == [second])
-        assert not [entry for entry in app.saves.get_entries() if not entry.is_shipped]
+        assert [entry.name for entry in app.saves.get_own_entries()] == ["calm"]
 
 
 def test_a_branch_that_nodes_follow_is_not_counted_as_stale():

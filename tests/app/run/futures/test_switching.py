@@ -166,7 +166,7 @@ async def test_a_click_on_the_protocol_replays_the_run_and_keeps_both(start_stil
         )
         assert app.payments.compute_account(app.wallets.account.address).balance.spendable == 100 * COIN
 
-        await pilot.press(*in_menu("Futures"), "enter", "c")
+        await pilot.press(*in_menu("Futures"), "up", "f3")
         await app.wait_until(lambda: "Back to Proof of Work" in app.get_text())
         await pilot.pause()
         await pilot.press("left", "enter")
@@ -188,11 +188,10 @@ async def test_both_runs_are_futures_after_a_restart(tmp_path: Path, monkeypatch
             await player.app.autosave.save_run()
     async with play(tmp_path, (80, 24)) as player:
         assert player.app.world.consensus.name == "tendermint"
-        for other in ("proof-of-work", "tendermint"):
+        for other, key in (("proof-of-work", "up"), ("tendermint", "down")):
             await player.press(*in_menu("Futures"))
-            await player.see("Proof of Work · now", "sandbox under Tendermint")
-            assert len(player.app.futures) == 2
-            await player.press("enter", "enter")
+            await player.see("  sandbox  ", "└ under Tendermint")
+            await player.press(key, "enter")
             await player.until(lambda other=other: player.app.world.consensus.name == other, other)
             await player.home_again()
 
@@ -215,4 +214,4 @@ async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, 
         await pilot.press("w")
         await app.wait_until(lambda: "Maya signed it" in app.get_text())
         await pilot.press(*in_menu("Futures"))
-        await app.wait_until(lambda: "Proof of Work · now" in app.get_text())
+        await app.wait_until(lambda: "under Raft: since 1:30, only watched" in app.get_text())

@@ -9,11 +9,11 @@ from app.run.actions.accounts import LOOK_ALIKES
 from app.run.address_holders import Holders
 from app.run.contracts.approvals import build_revocation, list_approvals
 from app.run.contracts.calls import build_call, build_create
-from app.run.contracts.tokens import list_tokens
 from app.run.lookalikes import find_distinct_parts
 from app.run.payments.effects import Effects, Permission
 from app.run.payments.signing_warnings import Acquaintances, find_warnings
 from app.run.payments.token_approvals import Approval
+from app.run.payments.tokens import list_tokens
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.views.wallet.menu import MENU
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog

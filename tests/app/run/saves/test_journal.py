@@ -6,14 +6,15 @@ import os
 import sys
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
 import pytest
 
+from app.base.storage.saves import Saves
 from app.run.saves.journal import Journal, take_abandoned
-from app.run.saves.last_run import build_document
-from app.run.saves.starting import read_shipped_scenario
-from app.run.saves.states import get_notes
+from app.run.saves.last_run import build_document, keep_run
+from app.run.saves.starting import read_scheduled, read_shipped_scenario
 from app.run.session import Session
 from app.run.tag import read_tag
 from chain.replay import iter_verification
@@ -46,9 +47,9 @@ def abandon(journal: Journal) -> Path:
 
 def take(directory: Path) -> list[dict]:
     """The runs of killed programs, as the next start saves them."""
-    saved: list[dict] = []
-    assert not any(run.problem for run in take_abandoned(directory, lambda document, _: saved.append(document) or ""))
-    return saved
+    runs = list(take_abandoned(directory, partial(keep_run, Saves(directory))))
+    assert not any(run.problem for run in runs)
+    return [run.document for run in runs]
 
 
 @pytest.fixture
@@ -79,7 +80,7 @@ def test_the_journal_restores_the_same_document_as_a_save(tmp_path: Path, sessio
     assert document | {"highlights": ()} == expected | {"highlights": ()}
     assert read_tag(document).id == session.tag.id
     deque(iter_verification(document))
-    assert not list((tmp_path / "saves").iterdir())
+    assert not list((tmp_path / "saves").glob("*.journal*"))
 
 
 @pytest.mark.parametrize("cut", [2, 100, 1000])
@@ -94,16 +95,20 @@ def test_skips_a_truncated_line(tmp_path: Path, session: Session, cut: int) -> N
     deque(iter_verification(document))
 
 
-def test_a_new_run_starts_a_new_journal(tmp_path: Path, session: Session) -> None:
+@pytest.mark.parametrize("is_saved", [True, False])
+def test_a_new_run_replaces_the_journal_of_one_that_is_saved(tmp_path: Path, session: Session, is_saved: bool) -> None:
     journal = Journal(tmp_path)
-    advance(session, journal, 2)
+    left = advance(session, journal, 2)
+    if is_saved:
+        Saves(tmp_path).write("left", left)
     session.seek(MINUTE)
     session = session.branch()
     while session.catch_up_us is not None:
         session.tick(0)
     expected = advance(session, journal, 3)
     abandon(journal)
-    assert [document["digest"] for document in take(tmp_path)] == [expected["digest"]]
+    kept = [expected] if is_saved else [left, expected]
+    assert [document["digest"] for document in take(tmp_path)] == [document["digest"] for document in kept]
 
 
 @pytest.mark.needs("/dev/fd")
@@ -145,7 +150,7 @@ def test_a_journal_stays_until_its_run_is_saved(tmp_path: Path, session: Session
     [unsaved] = take_abandoned(tmp_path, lambda *_: "no room")
     assert unsaved.problem == "no room"
     assert [document["digest"] for document in take(tmp_path)] == [unsaved.document["digest"]]
-    assert not list(tmp_path.iterdir())
+    assert not list(tmp_path.glob("*.journal*"))
 
 
 def write_six_lines(directory: Path, session: Session) -> tuple[Path, list[dict]]:
@@ -158,7 +163,8 @@ def write_six_lines(directory: Path, session: Session) -> tuple[Path, list[dict]
         if second != 30:
             session.submit(RequestCoins(1, Address(bytes(20)), COIN))
         session.bookmark(f'"commands":[] at {second} s')
-        journal.write(journal.build_line(session, notes="a class"))
+        session.scheduled = ("rent",)
+        journal.write(journal.build_line(session))
         documents.append(json.loads(json.dumps(build_document(session))))
     return abandon(journal), documents
 
@@ -189,7 +195,7 @@ DAMAGE = {
 def test_restores_the_run_beyond_a_damaged_line(tmp_path: Path, session: Session, damage: str) -> None:
     path, documents = write_six_lines(tmp_path, session)
     document, message = take_damaged(path, DAMAGE[damage])
-    assert get_notes(document) == "a class"
+    assert read_scheduled(document) == ("rent",)
     assert document | {"highlights": []} == documents[-1] | {"highlights": []}
     assert str(path) in message
     assert message.endswith("is damaged, but the run was restored to its end")

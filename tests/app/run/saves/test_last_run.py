@@ -10,7 +10,7 @@ from app.base.storage.errors import DamagedFile
 from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import BEFORE, LAST, Saves
 from app.run.saves import last_run
-from app.run.saves.last_run import build_document, continue_run, keep_run, open_session, update_save
+from app.run.saves.last_run import build_document, continue_run, keep_run, open_session
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
 from chain.errors import InvalidReplay
@@ -180,27 +180,3 @@ def test_reports_an_unwritable_directory(tmp_path: Path, session: Session) -> No
     document = build_document(session)
     assert document is not None
     assert "not saved" in keep_run(Saves(tmp_path / "saves"), document)
-
-
-def test_a_save_that_another_program_has_changed_is_not_overwritten(saves: Saves) -> None:
-    ours = Session(build(read_shipped_scenario("quiet"), 7))
-    theirs = Session(ours.simulation.copy())
-    for node, session in enumerate((ours, theirs)):
-        session.submit(MineBlock(node))
-    saves.write("future", build_document(theirs))
-    assert not update_save(saves, "future", build_document(ours))
-    assert saves.read("future")["digest"] == build_document(theirs)["digest"]
-    theirs.submit(MineBlock(2))
-    assert update_save(saves, "future", build_document(theirs))
-    assert len(saves.read("future")["commands"]) == 2
-
-
-def test_a_run_continues_its_save_from_a_release_with_fewer_scenario_keys(saves: Saves, session: Session) -> None:
-    earlier = build_document(session)
-    del earlier["scenario"]["ledger"]["max_code_bytes"]
-    saves.write("mine", earlier)
-    session.submit(MineBlock(1))
-    assert update_save(saves, "mine", build_document(session))
-    other = build_document(session)
-    other["scenario"]["ledger"]["max_code_bytes"] += 1
-    assert not update_save(saves, "mine", other)

@@ -26,6 +26,7 @@ from app.run.saves.journal import take_abandoned
 from app.run.saves.last_run import build_document, choose_own, continue_run, keep_run, open_source
 from app.run.saves.saving import keep_captions, propose_name, save_session
 from app.run.saves.starting import FILE, LIVE, Source, read_shipped_scenario
+from app.run.saves.transfer import export_save, import_save
 from app.run.session import Session
 from app.run.tag import NO_LINK
 from app.terminal.autosave import Autosave
@@ -217,7 +218,7 @@ class Desk:
         kind = self.dice.choice(["save", LIVE, FILE])
         run = ModelRun(save.end_us, save.captions, save, save.captions, is_replay=kind != LIVE)
         if kind == FILE:
-            name = str(self.saves.export(name, self.folder, overwrite=True))
+            name = str(export_save(self.saves, name, self.folder, None, overwrite=True))
             run.save = None
         self.show(open_source(Source(kind, name), self.saves, ignore), run)
 
@@ -235,9 +236,9 @@ class Desk:
 
     async def make_again(self) -> None:
         name = self.choose_name()
-        exported = self.saves.export(name, self.folder, overwrite=True)
+        exported = export_save(self.saves, name, self.folder, None, overwrite=True)
         self.saves.delete(name)
-        self.saves.import_file(exported)
+        import_save(self.saves, exported)
         self.expected[name] = ModelSave(self.expected[name].end_us, self.expected[name].captions)
 
     async def protect(self) -> None:

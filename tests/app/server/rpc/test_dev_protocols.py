@@ -91,7 +91,6 @@ async def test_mining_on_request_works_or_changes_nothing(tmp_path, protocol, re
 
 @agreeing_protocols
 @pytest.mark.parametrize("node", [0, 1])
-@pytest.mark.sampled
 async def test_a_confirmed_change_of_state_shows_at_once_and_stays(tmp_path, protocol, node):
     chain = DevChain(tmp_path, protocol, "consensus.interval=1s")
     word = "0x" + "05" * 32

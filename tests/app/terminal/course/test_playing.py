@@ -16,7 +16,6 @@ LESSONS = choose_sample(list_second_edition())
 
 
 @pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)
-@pytest.mark.sampled
 async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_app) -> None:
     async with begin_lesson(still_app, lesson) as learner:
         for _ in lesson.step:
@@ -32,7 +31,6 @@ async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_
 
 
 @pytest.mark.parametrize("lesson", sample_course(), ids=lambda lesson: lesson.name)
-@pytest.mark.sampled
 async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still_app) -> None:
     """On the way, no text is clipped or drawn over."""
     flaws = []
@@ -81,7 +79,6 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
 
 
 @pytest.mark.parametrize("name", [task.name for task in sample_tasks()])
-@pytest.mark.sampled
 async def test_arrows_and_enter_solve_a_task_of_an_exam(name: str, still_app) -> None:
     task = find_lesson(name)
     async with begin_lesson(still_app, task, task.seed) as learner:

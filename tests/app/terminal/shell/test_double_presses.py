@@ -233,7 +233,7 @@ async def change_runs(hands: Hands) -> None:
         ("o", "down", "enter"),
         ("O",),
         ("home", "B"),
-        ("M", " Futures", "enter", "enter"),
+        ("M", " Futures", "enter", "up", "enter"),
         ("z",),
     )
     for way in hands.luck.choices(ways, k=12):

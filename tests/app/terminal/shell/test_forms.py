@@ -29,7 +29,7 @@ from app.terminal.course.welcome import FirstRunScreen
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, FormButton
 from app.terminal.timeline.new_run import NewRunScreen
-from app.terminal.timeline.saved_runs import OpenDialog
+from app.terminal.timeline.run_list import OpenDialog
 from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
 from app.terminal.views.manual.manual import ManualContents
 from app.terminal.views.network.faults import FaultDialog
@@ -142,7 +142,6 @@ async def test_every_dialog_class_is_covered(story_app: Opened, wallets: Wallets
 
 
 @pytest.mark.parametrize("name", DIALOGS)
-@pytest.mark.sampled
 async def test_a_dialog_survives_tiny_windows(story_app: Opened, wallets: Wallets, name: str) -> None:
     async with story_app((1, 1)) as (program, pilot):
         dialog = DIALOGS[name](World(program, wallets))
@@ -156,7 +155,6 @@ async def test_a_dialog_survives_tiny_windows(story_app: Opened, wallets: Wallet
 
 @pytest.mark.parametrize("name", DIALOGS)
 @pytest.mark.parametrize("size", SIZES)
-@pytest.mark.sampled
 async def test_a_dialog_receives_typed_and_pasted_text(
     story_app: Opened, wallets: Wallets, name: str, size: tuple[int, int]
 ) -> None:
@@ -224,7 +222,6 @@ def is_distinct(one: Style, other: Style) -> bool:
 
 
 @pytest.mark.parametrize("theme", ["chainroom-dark", "chainroom-light"])
-@pytest.mark.sampled
 async def test_every_control_shows_the_focus(story_app: Opened, wallets: Wallets, theme: str) -> None:
     faint = []
     async with story_app((80, 24)) as (program, pilot):

@@ -13,7 +13,7 @@ from app.terminal.course.lesson import show_course
 from app.terminal.menu import build_palette
 from app.terminal.palette import list_offers
 from app.terminal.shell.menu import find_entries
-from app.terminal.timeline.saved_runs import OpenDialog
+from app.terminal.timeline.run_list import OpenDialog
 
 VIEWS = ("network",)
 

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from app.base.storage.saves import read_save_file
 from app.run.saves.run_list import RunList
 from app.run.saves.starting import Source
 from chain.units import SECOND
@@ -77,16 +78,16 @@ async def test_the_list_begins_with_the_own_run_and_its_futures(home):
         await player.advance(9)
         player.session.seek(4 * SECOND)
         await change_run(player, "B")
-        await player.see("chainroom  sandbox from 0:04")
+        await player.see("chainroom  branch at 0:04")
         await choose(player, "Try another consensus")
         await player.press("enter")
         await player.see("Go on with")
         await player.press("enter")
         await open_run(player, "a-fork")
-        expected = ["your network", "sandbox under Tendermint", "└ branched at 0:04", "└ sandbox"]
+        expected = ["your network", "sandbox", "branch at 0:04", "under Tendermint"]
         assert list_titles(player)[:5] == [*expected, "good starting points"]
         await player.press("o")
-        await player.see(*expected)
+        await player.see("└ branch at 0:04", "  └ under Tendermint")
 
 
 @pytest.mark.parametrize("keys", [("f2", *"mine", "enter"), ("f8", "enter")])
@@ -124,8 +125,9 @@ async def test_two_windows_on_one_run_keep_both_captions(home):
 
 
 async def test_automatic_saves_of_an_earlier_release_stay_when_their_runs_go_on(home):
-    names = ["sandbox future 1", "sandbox 3 Dec, 1 payment"]
     files = sorted((RELEASED / "db3142ed").rglob("recording-*.json"))
+    first, second = (read_save_file(file)["scenario"]["name"] for file in files)
+    names = [f"{first} future 1", f"{second} 3 Dec, 1 payment"]
     (home / "saves").mkdir()
     for name, file in zip(names, files, strict=True):
         shutil.copy(file, home / "saves" / f"{name}.json")

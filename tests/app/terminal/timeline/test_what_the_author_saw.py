@@ -109,7 +109,6 @@ def act(app: Any, number: int) -> None:
 
 
 @pytest.mark.parametrize("name", RUNS)
-@pytest.mark.sampled
 async def test_a_slide_shows_what_its_author_saw(
     start_still: Any, name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -163,7 +162,6 @@ CONTRACT_SLIDES = (
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 36)])
-@pytest.mark.sampled
 async def test_a_slide_of_contracts_shows_the_same_contract_and_lines(
     start_still: Any, size: tuple[int, int], monkeypatch: pytest.MonkeyPatch
 ) -> None:

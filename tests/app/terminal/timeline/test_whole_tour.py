@@ -106,7 +106,7 @@ def test_enter_alone_goes_through_the_tour_and_its_line_plays_the_story(installe
         terminal.press("M")
         terminal.wait_for("All commands")
         terminal.press(f"Futures{ENTER}")
-        terminal.wait_for("my story under Tendermint")
+        terminal.wait_for(" under Tendermint  ")
         line = b64decode(re.findall(rb"\x1b]52;c;([\w+/=]+)", terminal.raw)[-1]).decode()
     assert json.loads((home / "settings.json").read_bytes())["settings"]["1"]["tour"] == "over"
     assert not (home / "wallet.json").exists()

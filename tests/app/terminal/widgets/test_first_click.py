@@ -10,7 +10,7 @@ from textual.widgets import OptionList
 
 from app.base.entities import Entity
 from app.base.storage.encryption import CHEAPEST
-from app.terminal.timeline.saved_runs import ask_open
+from app.terminal.timeline.run_list import ask_open
 from app.terminal.views.explorer.proof import ProofPage
 from app.terminal.views.explorer.tampering import TamperPage
 from app.terminal.views.network.consensus import ConsensusPage

@@ -21,7 +21,7 @@ from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_themes
 from app.course import editions
-from app.run.contracts.tokens import list_tokens
+from app.run.payments.tokens import list_tokens
 from app.terminal.shell.program import Program
 from app.terminal.views.explorer.lists import LISTS
 from chain.consensus.registry import PROTOCOLS
@@ -204,10 +204,7 @@ def is_page(spec: CommandSpec) -> bool:
     return spec.id.startswith("go.") or spec.id in ("do.fault", "run.moments") or spec.scope == "consensus"
 
 
-OTHER_PROTOCOLS = [pytest.param(name, marks=pytest.mark.sampled) for name in PROTOCOLS if name != "proof-of-work"]
-
-
-@pytest.mark.parametrize("protocol", ["proof-of-work", *OTHER_PROTOCOLS])
+@pytest.mark.parametrize("protocol", PROTOCOLS)
 async def test_brackets_stay_text_on_every_page(
     protocol: str, parsed: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -258,10 +258,21 @@ def test_rewards_count_the_blocks_on_its_own_branch(run: Simulation) -> None:
         assert value.startswith(f"{found} block")
 
 
-def test_rewards_leave_out_the_other_coins_of_the_paid_account(run: Simulation) -> None:
+def test_rewards_stay_with_the_node_whoever_it_pays(run: Simulation) -> None:
     run = run.copy()
-    run.submit(c.SetPayee(0, run.world.faucet.address))
-    assert {field.key: field for field in build_fields(run, 0, run.now_us)}["rewards"].value == "0 blocks · 0 CR"
+    node = run.world.view(0).get_head().origin
+    payee = run.world.faucet.address
+
+    def read_panel(*own):
+        return {field.label: field.value for field in build_fields(run, node, run.now_us, own)}
+
+    before = read_panel(payee)
+    assert not before["rewards"].startswith("0 blocks")
+    run.submit(c.SetPayee(node, payee))
+    assert read_panel(payee) == before | {"mines for": "you"}
+    assert read_panel() == before | {"mines for": "faucet"}
+    run.submit(c.SetPayee(node))
+    assert read_panel(payee) == before
 
 
 def test_lag_reflects_the_latest_command(run: Simulation) -> None:

@@ -1,4 +1,4 @@
-"""A list of payments is paid if it has one reading, and refused with the cause if it has two."""
+"""What a list of payments pays, what it warns of, and why it is refused."""
 
 import csv
 import io
@@ -6,78 +6,55 @@ from random import Random
 
 import pytest
 
+from app.base.formatting import format_amount
 from app.base.storage.errors import StorageError
 from app.base.storage.list_table import parse_table
 from app.views.wallet.batch_payments import ParsedPayments, parse_payments
+from chain.errors import ChainroomError
 from chain.ledger.actions import Transfer
 from chain.ledger.parameters import NINE_DECIMALS
 from chain.units import COIN, Address
-from chain.wallet.address import decode_address, encode_address
+from chain.wallet.address import encode_address
+from tests.app.views.wallet.payment_lists import LISTS, NAMES, Refused
 
-NAMES = {name: Address(name.encode().ljust(20)) for name in ("Bakery", "Savings", "Mill, Ltd")}
-BAKERY = encode_address(NAMES["Bakery"])
-SAVINGS = encode_address(NAMES["Savings"])
+
+def find_address(text: str) -> Address:
+    for name, address in NAMES.items():
+        if text in (name, encode_address(address)):
+            return address
+    raise ChainroomError("Nobody has this name.")
 
 
 def read(text: str) -> ParsedPayments:
-    return parse_payments(text, lambda name: NAMES.get(name) or decode_address(name), NINE_DECIMALS)
+    return parse_payments(text, find_address, NINE_DECIMALS)
 
 
-@pytest.mark.parametrize(
-    ("text", "cause"),
-    [
-        ("Account,Payee,Amount\nSavings,Bakry,2", "“Account” and “Payee” could both be the recipients"),
-        ("Account,Name,Amount\nSavings,Bakry,2", "both be the recipients"),
-        ("Account,Amount,Payee\nSavings,2,Bakery", "both be the recipients"),
-        ("Account,Counter Party,Amount\nSavings,Bakery,2", "both be the recipients"),
-        (f"Account,Payee,Amount\n{SAVINGS},Bakry,2", "both be the recipients"),
-        (f"Payee,Account,Amount\nBakery,{SAVINGS},2", "both be the recipients"),
-        (f"Name,Amount,Address\nBakery,2,{SAVINGS}", "both be the recipients"),
-        ("To,Contact,Amount\nBakery,Savings,2\nBakry,Savings,3", "both be the recipients"),
-        ("Name,Contact,Amount\nBakry,Savings,2", "both be the recipients"),
-        ("Name,Price,Line total\nBakery,2,10", "both be the amounts"),
-        ("Name,Amount,Price,Total\nBakery,5,2,10", "both be the amounts"),
-        ("Name,Amount due,Amount paid\nBakery,2,10", "both be the amounts"),
-        ("Date,Counter Party,Reference,Amount\nMay,Bakery,rent,2", "call it “recipient”"),
-        ("Bakery,5\nName,Amount\nSavings,7", "line 1: it looks like a payment, but is above the heading in line 2"),
-        ("Books,Bakry,5\nMemo,Name,Amount\nRent,Savings,7", "above the heading"),
-        ("Books,Bakery,5\nMemo,Name,Amount", "above the heading"),
-        ("Order,Name,Amount\n#1,Bakry,5\n#2,Savings,7", "line 2: "),
-        ("Bakery,1,000 coins", "1,000 could be one number"),
-        ("Bakery,2,50 rent", "2,50 could be one number"),
-        ("Bakery, 2,5 rent", "2,5 could be one number"),
-        ("Name, Amount, Memo\nBakery, 2,50 rent", "2,50 could be one number"),
-        ("Name,Amount,Date,Memo\nBakery,2,500", "2,500 could be one number"),
-        ('Bakery, 2, "rent\nSavings, 2, nails of 5"', "line 2: it could be a payment, or part of the quoted text"),
-    ],
-)
-def test_refuses_a_list_with_two_readings(text: str, cause: str) -> None:
-    assert cause in read(text).problems[0]
+def describe(payment: Transfer) -> str:
+    (name,) = (name for name, address in NAMES.items() if address == payment.recipient)
+    memo = f": {payment.memo}" if payment.memo else ""
+    return f"{name} {format_amount(payment.amount, NINE_DECIMALS)}{memo}"
 
 
-@pytest.mark.parametrize(
-    ("text", "memo"),
-    [
-        ("Account,Payee,Amount\nChecking,Bakery,2", ""),
-        ("Name,Wallet,Amount\nThe corner shop,Bakery,2", ""),
-        ("From,Account,Amount\nSavings,Bakery,2", ""),
-        (f"Name,Address,Amount\nSavings,{BAKERY},2", ""),
-        (f"Account,Payee,Amount\n{BAKERY},Bakery,2", ""),
-        ("Name,Amount,Total\nBakery,2,2", ""),
-        ("Name,Unit price,Total\nBakery,1,2", ""),
-        ("Name,Amount (CR),Amount (EUR)\nBakery,2,7", ""),
-        ("Nombre;Importe;Valor\nBakery;2;02.03.2026", ""),
-        ("Account,Savings\nTotal,2\nMemo,Name,Amount\nrent,Bakery,2", "rent"),
-        ("Name,Amount,Year,Memo\nBakery,2,2026", ""),
-        ("Name,Amount,Reference\nBakery,2,4711", "4711"),
-        ("Bakery,2,3 tickets", "3 tickets"),
-        ("Bakery,2,2026 fees", "2026 fees"),
-        ('Bakery, 2, "rent\nMay"', "rent May"),
-        ('Bakery;2;"a\nSavings, 2, b\nSavings, 3, c"', "a Savings, 2, b Savings, 3, c"),
-    ],
-)
-def test_pays_a_list_with_one_reading(text: str, memo: str) -> None:
-    assert read(text)[:2] == ((Transfer(NAMES["Bakery"], 2 * COIN, memo),), ())
+@pytest.mark.parametrize("text", LISTS)
+def test_a_list_is_read_as_the_table_says(text: str) -> None:
+    expected = LISTS[text]
+    reading = read(text)
+    if isinstance(expected, Refused):
+        (problem,) = reading.problems
+        assert reading.bad_line == expected.line
+        assert problem.startswith(f"line {expected.line}: ")
+        assert expected.cause in problem
+        return
+    assert not reading.problems
+    assert [describe(payment) for payment in reading.payments] == expected.payments
+    for warning, beginning in zip(reading.warnings, expected.warnings, strict=True):
+        assert warning.startswith(beginning)
+
+
+def test_one_warning_names_every_line_with_a_doubtful_comma() -> None:
+    assert read("Omar,2,50 rent\nInes,5,rent\nInes,1,5 kg\nOmar,12,10 pizzas").warnings == (
+        "Line 1 pays 2, not 2,50. If that is one number, write it like 1000 or 2.5. Also check lines 3, 4.",
+    )
 
 
 @pytest.mark.parametrize(
@@ -133,3 +110,79 @@ def test_what_the_csv_module_writes_is_read_back_or_refused_with_the_cause() -> 
             assert all("could be one number" in problem for problem in reading.problems), file.getvalue()
         else:
             assert reading[:2] == (tuple(expected), ()), file.getvalue()
+
+
+def write_in_any_dialect(payments: list[tuple[str, str]], random: Random) -> str:
+    """Return amounts and memos for the bakery, as some spreadsheet would save them."""
+    delimiter = random.choice(",;\t")
+    point = random.choice(".,")
+    titles = ["Name", "Amount", "Reference", *random.sample(["Email", "Date"], random.randrange(3))]
+    if random.randrange(2):
+        random.shuffle(titles)
+    rows = [*random.choice([[], [["Wages, May"]], [["", "Wages"], []], [["Exported", "02.03.2026"]]]), titles]
+    for amount, memo in payments:
+        cells = {"Name": "Bakery", "Email": "a@b.org", "Date": "02.03.2026"}
+        cells["Amount"] = amount.replace(".", point)
+        cells["Reference"] = memo.replace(" ", random.choice(" \n"))
+        rows += [[cells[title] for title in titles], *[[]] * random.randrange(2)]
+    width = len(titles) + random.randrange(3)
+    quoting = random.choice([csv.QUOTE_ALL, csv.QUOTE_MINIMAL])
+    text = io.StringIO()
+    text.write(random.choice(["", f"sep={delimiter}\n"]))
+    writer = csv.writer(text, delimiter=delimiter, quoting=quoting, lineterminator=random.choice(["\n", "\r\n"]))
+    writer.writerows(row + [""] * (width - len(row)) for row in rows)
+    return text.getvalue()
+
+
+def test_a_list_gives_the_same_payments_in_any_dialect() -> None:
+    amounts = ("15", "2.5", "1200", "0.25", "3 CR")
+    memos = ("", "4711", "02.03.2026", "rent, May", "a; b", 'the "big" one', "für März", "total", "5 rolls")
+    for seed in range(300):
+        random = Random(seed)
+        payments = [(random.choice(amounts), random.choice(memos)) for _ in range(random.randint(1, 4))]
+        clean = "\n".join(f"Bakery, {amount}, {memo}" for amount, memo in payments)
+        expected = read(clean).payments
+        assert len(expected) == len(payments)
+        text = write_in_any_dialect(payments, random)
+        assert read(text)[:2] == (expected, ()), text
+
+
+def test_rejects_a_list_with_too_many_lines() -> None:
+    assert read("Bakery,1\n" * 100).amount == 100 * COIN
+    assert read("Bakery,1\n" * 101).problems
+    assert read("nobody\n" * 50_000).problems == ("a transaction can have at most 100 payments, not 50000",)
+
+
+def test_reports_lines_that_are_not_payments() -> None:
+    assert read("# May\n宛先,金額\nBakery,2").notes == (
+        "Left out line 1, a comment",
+        "Left out line 2, the heading. Recipients are from “宛先”, amounts from “金額”",
+    )
+
+
+def test_rejects_a_huge_line_with_a_short_message() -> None:
+    problems = read(f'Bakery,1,"{"x" * 200_000}"').problems
+    assert problems == ("a cell has more than 131,072 characters",)
+
+
+@pytest.mark.parametrize("in_rows", "\t;,")
+@pytest.mark.parametrize(
+    "heading",
+    [
+        "Name\tAmount\tMemo, optional",
+        "Recipient;Amount (CR);Memo, optional",
+        "Name, first\tAmount, CR\tNote",
+        "Name, first;Amount, CR;Note",
+        "Name; Amount; Memo, optional",
+        "Name,Amount; CR,Memo",
+    ],
+)
+def test_a_pasted_heading_keeps_its_own_delimiter_above_typed_rows(heading: str, in_rows: str) -> None:
+    text = "\n".join([heading, in_rows.join(["Bakery", "5", "rent"]), in_rows.join(["Bakery", "2", "food"])])
+    reading = read(text)
+    assert [payment.memo for payment in reading.payments] == ["rent", "food"]
+
+
+def test_padding_does_not_hide_the_title_of_the_amounts() -> None:
+    text = "Name;" + "How".ljust(100) + "'much\nBakery;5"
+    assert read(text).payments == (Transfer(NAMES["Bakery"], 5 * COIN, ""),)

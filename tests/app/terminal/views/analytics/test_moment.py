@@ -65,7 +65,6 @@ class Screen:
 
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("protocol", PROTOCOLS)
-@pytest.mark.sampled
 def test_a_moment_has_the_same_facts_live_rewound_and_from_the_save(protocol: str, seed: int) -> None:
     dice = Random(f"{protocol} {seed}")
     run = start(protocol, seed)

@@ -370,6 +370,25 @@ async def test_a_payment_is_labelled_found_and_exported_and_a_message_signed(hom
 
 
 @pytest.mark.parametrize("size", SMALL)
+async def test_a_lists_warnings_come_before_its_review(home: Path, size: tuple[int, int]) -> None:
+    async with play_with_coins(home, size) as player:
+        player.app.wallets.address_book.add("Bakery", "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")
+        await player.press("escape")
+        await player.advance(0.1)
+        await player.click("several +")
+        await write(player, "Name,Amount,Memo,Total\nBakery,2,50 rent,2\nBakery,1,tea,3")
+        await player.see("Line 2 pays 2, not 2,50", "Line 1: the amounts are from “Amount”")
+        await player.press("escape")
+        await player.expect(TextDialog)
+        await player.see("Bakery,2,50 rent")
+        await write(player, "Bakery,12,10 pizzas")
+        await player.see("Line 1 pays 12, not 12,10")
+        await player.press("enter")
+        await player.expect(ReviewDialog)
+        await player.see("12 CR", "10 pizzas")
+
+
+@pytest.mark.parametrize("size", SMALL)
 async def test_several_people_are_paid_at_once(home: Path, size: tuple[int, int]) -> None:
     async with play_with_coins(home, size) as player:
         player.app.wallets.address_book.add("Bakery", "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")

@@ -1,6 +1,7 @@
 """Tokens in the send form, and what every review promises."""
 
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -8,11 +9,13 @@ from textual import events
 
 from app.base.formatting import format_coins
 from app.run.contracts.calls import build_create
-from app.run.contracts.tokens import Token
+from app.run.payments.token_units import choose_units
+from app.run.payments.tokens import Token
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
-from app.views.wallet.holdings import Holding, choose_units, read_unit
+from app.views.wallet.holdings import Holding, read_unit
+from app.views.wallet.payments import Payments
 from chain.contracts.library import load_artifact
 from chain.errors import ChainroomError
 from chain.units import Address
@@ -73,13 +76,26 @@ async def test_a_token_is_sent_and_sped_up_for_the_estimated_fee(tmp_path: Path)
         assert estimate == format_coins(paid, player.app.ledger)
 
 
+async def test_a_cancelled_payment_keeps_its_row_and_a_contract_gets_a_warning(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path) as player:
+        await deploy(player, "PZZ")
+        await player.pay("Omar", "2.5 PZZ")
+        await sign(player)
+        await player.press("x")
+        await player.sign()
+        await settle(player)
+        assert re.search("✖ replaced +→ Omar +−2.5 PZZ", player.text)
+        await player.pay(f"0x{player.wallet.form.holdings[0].token.address.hex()}", "1 PZZ")
+        await player.see("is a contract", "tokens may be stuck")
+
+
 async def test_each_mistake_gets_a_sentence_and_the_form_keeps_its_content(tmp_path: Path) -> None:
     async with play_with_coins(tmp_path) as player:
         await deploy(player, "PZZ")
         await player.press("s")
         await check_refusal(player, "2.501 PZZ", "PZZ has only 2 decimals.")
         await check_refusal(player, "10.01 PZZ", "You have only 10 PZZ.")
-        await check_refusal(player, "max GLD", "This account has no GLD.")
+        await check_refusal(player, "max GLD", "This account has no GLD to pay with.")
         await check_refusal(player, "1 PZZ", "can't carry a memo", memo="lunch")
         await check_refusal(player, "1 PZZ", "PZZ refuses this transfer", to="0x" + "0" * 40)
         await check_refusal(player, "1", "Maya is the account that pays", to="Maya")
@@ -88,6 +104,20 @@ async def test_each_mistake_gets_a_sentence_and_the_form_keeps_its_content(tmp_p
         await player.sign()
         await player.press("s")
         await check_refusal(player, "1 PZZ", "The fee is paid in coins")
+
+
+async def test_a_token_that_answers_false_is_not_sent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    async with play_with_coins(tmp_path) as player:
+        await deploy(player, "PZZ")
+        try_call = Payments._try_call
+
+        def answer_false(*arguments: object) -> tuple:
+            gas, result = try_call(*arguments)
+            return gas, replace(result, output=bytes(32))
+
+        monkeypatch.setattr(Payments, "_try_call", answer_false)
+        await player.press("s")
+        await check_refusal(player, "1 PZZ", "PZZ refuses this transfer.")
 
 
 async def test_a_shared_or_imitating_symbol_is_chosen_from_the_list(tmp_path: Path) -> None:

@@ -212,7 +212,7 @@ async def test_reports_invalid_input_while_typing(home: Path) -> None:
             ),
             ("cr1qqq", "1", "", "this address has 6 characters; a complete one has 42 characters"),
             ("Omar", "1,000", "", "Do you mean 1000 or 1?"),
-            ("Omar", "5 GLD", "", "This account has no GLD."),
+            ("Omar", "5 GLD", "", "This account has no GLD to pay with."),
             ("cr1qy0m2…ctm5", "1", "", "this address is shortened"),
             ("Omar", "1.0000000001", "", "at most 9 decimals"),
             ("Omar", "0", "", "greater than zero"),

@@ -59,7 +59,6 @@ contract A is ERC20("A", "A") { function _beforeTokenTransfer(address, address, 
     ],
     ids=["old pragma", "no owner", "hook", "moved file"],
 )
-@pytest.mark.sampled
 async def test_following_the_advice_makes_it_compile(tmp_path: Path, source: str, old: str, advised: str) -> None:
     with pytest.raises(CompileFailed) as failed:
         await build(tmp_path, source)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.run.contracts.tokens import encode_call
+from app.run.payments.tokens import encode_call
 from chain.contracts.ethereum_transaction import EthereumEnvelope, sign_ethereum
 from chain.contracts.evm.message import Authorization
 from chain.contracts.rlp import decode_rlp, encode_rlp

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.run.contracts.tokens import encode_call
+from app.run.payments.tokens import encode_call
 from app.views.explorer.inspector.ethereum import read_ethereum
 from app.views.explorer.inspector.ethereum_review import build_review
 from app.views.explorer.inspector.reading import flip_bit

@@ -1,0 +1,180 @@
+"""The record of a class: all that it has besides its runs, in one file beside the saves. Runs only refer to it.
+
+A program holds the class for as long as it may write the record. app/server/classroom gives the parts their meaning.
+"""
+
+from contextlib import AbstractContextManager, suppress
+from pathlib import Path
+from typing import Any, Final
+
+import msgspec
+
+from app.base.storage.atomic import make_directory
+from app.base.storage.database import (
+    FileKind,
+    Notice,
+    change_database,
+    get_document,
+    lock_file,
+    read_database,
+    write_tables,
+)
+from app.base.storage.errors import DamagedFile, StorageBusy, StorageError
+from app.base.storage.saves import RECORD_NAME, SUFFIX, Saves
+from app.run.destroying import replace_record
+from app.run.tag import CLASS_ID, RunTag
+
+RECORD: Final = FileKind("class", format=1, is_checked=True, begins_anew=True)
+_HOLD_WAIT_S: Final = 0.3  # others hold a class for a moment, to see if it is free
+_AS_NEW: Final = {"naming": "typed", "has_messages": True, "scene": "lobby"}
+"""The values in the parts of a new class. All others are empty, zero or false."""
+_DISPOSABLE: Final = ("has_own_tokens",)
+
+
+class Member(msgspec.Struct, frozen=True):
+    """Someone who has a seat in the class."""
+
+    node: int
+    name: str
+    first_name: str
+    """The name that they joined with. It stays theirs, and their key derives from it."""
+    address: bytes
+
+
+class ClassRecord(msgspec.Struct, frozen=True):
+    """A class. Releases up to 0.7.0 kept the fields up to ``parts`` in each of its runs, as their notes."""
+
+    id: str = ""
+    opened_s: float = 0.0
+    """When the class last entered a run, in seconds since 1970."""
+    salt: str = ""
+    """Makes codes and tickets differ from those of other classes. Empty if the class began in 0.3.0 or before."""
+    speed: float | None = None
+    question: dict[str, Any] | None = None
+    closed_questions: list[dict[str, Any]] = []
+    devices: dict[int, str] = {}
+    wallets: list[str] | None = None
+    """The addresses whose keys are in participants' own wallets, in hex. None if that is unknown."""
+    parts: dict[str, dict[str, Any]] = {}
+    """The models of ``Classroom.keep``, by name."""
+    members: list[Member] = []
+    """Votes are stored by node, so every run that the class enters gives these people these nodes."""
+    network: str = ""
+    """The id of the class's own run."""
+    lesson: str = ""
+    """The id of the lesson's run, while the class is in one."""
+    landmarks: dict[str, tuple[int, str]] = {}
+    """Where the class has left these runs. Their ids aren't enough: earlier saves and exports have the same."""
+    sittings: dict[str, int] = {}
+    """How often the class changed each time that it was open. This tells a later copy from another one."""
+    beginnings: list[str] = []
+    """What the class's runs of earlier releases, which may lack its id, are known by."""
+    migrated: list[str] = []
+    """The notes that it has taken in."""
+
+    @property
+    def name(self) -> str:
+        """What the teacher calls the class, or an empty string."""
+        return str(self.parts.get("controls", {}).get("name", ""))
+
+    @property
+    def title(self) -> str:
+        """What sentences call it, after “the class”."""
+        return self.name or self.id
+
+    @property
+    def questions(self) -> list[dict[str, Any]]:
+        """All questions that it has been asked."""
+        return [*self.closed_questions, *filter(None, [self.question])]
+
+    def has_run(self, tag: RunTag) -> bool:
+        """Return whether a run is the class's. One that it has left before anything happened in it is not."""
+        return tag.class_id == self.id and (tag.class_us is not None or tag.id in (self.network, self.lesson))
+
+    @property
+    def has_begun(self) -> bool:
+        """Whether it differs from a new class."""
+        return bool(self.members or self.beginnings or self.questions) or _differs_from_new("parts", self.parts)
+
+
+def _differs_from_new(key: str, value: object) -> bool:
+    if isinstance(value, dict):
+        return any(_differs_from_new(inner, value[inner]) for inner in value if inner not in _DISPOSABLE)
+    return value != _AS_NEW[key] if key in _AS_NEW else bool(value)
+
+
+class ClassIsOpen(StorageBusy):
+    """Another program holds a class."""
+
+
+def get_path(saves: Saves, class_id: str) -> Path:
+    """Return the file of a class's record."""
+    return saves.directory / f"{class_id}.class{SUFFIX}"
+
+
+def get_hold_path(saves: Saves, class_id: str) -> Path:
+    """Return what ``hold_class`` locks."""
+    return saves.directory / f"{class_id}.open"
+
+
+def hold_class(saves: Saves, class_id: str) -> AbstractContextManager[None]:
+    """Keep other programs from writing a class's record. Raises StorageBusy, StorageError."""
+    make_directory(saves.directory)
+    return lock_file(get_hold_path(saves, class_id), _HOLD_WAIT_S)
+
+
+def check_is_free(saves: Saves, record: ClassRecord) -> None:
+    """Raise ClassIsOpen if another program holds a class."""
+    try:
+        with hold_class(saves, record.id):
+            pass
+    except StorageBusy:
+        raise ClassIsOpen(f"The class {record.title} is open in another chainroom.") from None
+
+
+def read_record_file(path: Path, on_notice: Notice) -> ClassRecord | None:
+    """Return the record in a file or else in its backup; None if there is neither. Raises StorageError."""
+    content = get_document(read_database(path, RECORD, on_notice), RECORD.name)
+    try:
+        record = None if content is None else msgspec.convert(content, ClassRecord, str_keys=True)
+    except msgspec.ValidationError as error:
+        raise DamagedFile(f"is not the record of a class: {error}", path) from None
+    if record is not None and not CLASS_ID.fullmatch(record.id):
+        raise DamagedFile("is not the record of a class: it has no id", path)
+    return record
+
+
+def find_record(saves: Saves, class_id: str) -> ClassRecord | None:
+    """Return the record of a class, if there is one that can be read."""
+    with suppress(StorageError):
+        return read_record_file(get_path(saves, class_id), lambda _: None) if class_id else None
+    return None
+
+
+def list_record_files(saves: Saves) -> list[Path]:
+    """Return the files of all records, also of those of which only the backup is left."""
+    paths = {saves.directory / path.name.removesuffix(".bak") for path in saves.directory.glob("*.class*")}
+    return sorted(path for path in paths if path.suffix == SUFFIX and RECORD_NAME.fullmatch(path.stem))
+
+
+def read_records(saves: Saves) -> list[ClassRecord]:
+    """Return the classes that can be read, beginning with the one that was open last."""
+    records = (find_record(saves, class_id) for class_id in {path.name[:8] for path in list_record_files(saves)})
+    return sorted(filter(None, records), key=lambda record: (record.opened_s, record.id), reverse=True)
+
+
+def read_held_record(saves: Saves, class_id: str, on_notice: Notice) -> ClassRecord | None:
+    """Return the record of a class that this program holds, and make its file fit to be written.
+
+    A damaged file is kept under another name, and its backup takes its place. Raises NewerFile, StorageError.
+    """
+    path = get_path(saves, class_id)
+    with change_database(path, RECORD, on_notice=on_notice):
+        pass
+    return read_record_file(path, on_notice)
+
+
+def write_record(saves: Saves, record: ClassRecord) -> None:
+    """Write the record of a class after ``read_held_record``. Raises StorageError."""
+    content = write_tables({RECORD.name: {"1": msgspec.to_builtins(record, str_keys=True)}}, RECORD)
+    replace_record(get_path(saves, record.id), content)

@@ -1,0 +1,145 @@
+"""The only code that removes or replaces a save, a journal, the record of a class or an export, or deletes a wallet.
+
+It accepts two reasons: the user has asked for it (``Request``), or what remains contains it (``Remains``), which is
+checked here against the files. tests/app/run/test_destroying.py keeps all other code from doing the same.
+"""
+
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from enum import Enum
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from app.base.storage.atomic import SHARED_MODE, STANDARD_STREAM, explain_errors, write_new, write_whole
+from app.base.storage.database import (
+    Notice,
+    Tables,
+    backup_of,
+    delete_database,
+    log_notice,
+)
+from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.saves import LAST, SUFFIX, SaveDocument, Saves
+from app.run.work import contains, holds_work
+from chain.errors import ChainroomError
+from chain.replay import read
+
+if TYPE_CHECKING:
+    from app.base.storage.keystore import Keystore
+
+
+class Request(Enum):
+    """What a user can ask for that costs something which was stored."""
+
+    SAVE = "saving a run to its own save, or a hand-in to its file"
+    EDIT = "changing a caption"
+    RETRY = "retrying a lesson's step"
+    PAY = "wallet send --run"
+    FORCE = "--force"
+    REVERT = "evm_revert or anvil_reset"
+    DELETE = "a question that has named what goes, or --yes"
+
+
+class Remains(NamedTuple):
+    """The claim that nothing is lost, because the new content or another save has it, or because it is no work."""
+
+    name: str = ""
+    """The other save."""
+    dropped: Collection[str] = ()
+    """The parts that were edited or removed in a run that is saved without its tag."""
+
+
+class WouldLoseWork(StorageError):
+    """A save holds something that would not remain. It is left as it is."""
+
+
+def replace_save(saves: Saves, name: str, document: SaveDocument, reason: Request | Remains, **details: Any) -> Path:
+    """Write a run, over the save of this name if there is one. The details are those of ``Saves.write``.
+
+    Raises WouldLoseWork, StorageError, InvalidInput.
+    """
+    with saves.lock(name):
+        if isinstance(reason, Remains):
+            _check(saves, name, reason, document, details.get("other_tables"))
+        return saves.write(name, document, overwrite=True, **details)
+
+
+def write_save(saves: Saves, name: str, document: SaveDocument, request: Request | None, **details: Any) -> Path:
+    """Write a run under a new name, or on request under any. Raises ExistingFile, StorageError, InvalidInput."""
+    return saves.write(name, document, overwrite=request is not None, **details)
+
+
+def remove_save(saves: Saves, name: str, reason: Request | Remains) -> Path:
+    """Delete a save with its backup, and return its file. Raises WouldLoseWork, StorageError, InvalidInput."""
+    if isinstance(reason, Request):
+        return saves.delete(name)
+    with saves.lock(name):
+        _check(saves, name, reason, None, {})
+        return saves.delete(name)
+
+
+def _check(saves: Saves, name: str, reason: Remains, new: SaveDocument | None, new_tables: Tables | None) -> None:
+    """Raise WouldLoseWork unless the work of a save remains. Without ``new_tables``, the file keeps its own."""
+    if saves.is_free(name):
+        return
+    with suppress(ChainroomError):  # what can't be read may be anything
+        old = saves.read(name)
+        read(old)
+        lost_tables = {} if new_tables is None else _subtract(saves.read_other_tables(name), new_tables)
+        if not lost_tables and (not holds_work(old) or (new is not None and contains(new, old, reason.dropped))):
+            return
+        is_elsewhere = reason.name not in ("", name) and contains(saves.read(reason.name), old)
+        if is_elsewhere and not _subtract(lost_tables, saves.read_other_tables(reason.name)):
+            return
+    raise WouldLoseWork("holds work that no other save has, so it stays as it is", f"the save {name}")
+
+
+def _subtract(tables: Tables, others: Tables) -> Tables:
+    return {name: table for name, table in tables.items() if others.get(name) != table}
+
+
+def remove_journal(path: Path, document: SaveDocument, request: Request | None = None) -> None:
+    """Delete a journal that holds this run, if a save has its work. Otherwise the next start saves it."""
+    is_spare = request is not None or not document or not holds_work(document)
+    if is_spare or any(contains(save, document) for save in _iter_saves(path.parent, document["seed"])):
+        with suppress(OSError):
+            path.unlink()
+
+
+def _iter_saves(directory: Path, seed: int) -> Iterator[SaveDocument]:
+    """Yield the saves with a seed. The last run comes first, which usually spares reading the others."""
+    saves = Saves(directory, on_notice=lambda _: None)
+    with suppress(ChainroomError):
+        yield saves.read(LAST)
+    with suppress(ChainroomError):
+        for entry in saves.get_own_entries():
+            if entry.summary.get("seed") == seed:
+                with suppress(MissingFile):
+                    yield saves.read(entry.name)
+
+
+def replace_record(path: Path, content: bytes) -> None:
+    """Write what was done in a class to its record, and keep the previous one as its backup. Raises StorageError."""
+    write_whole(path, content, keep_as=backup_of(path))
+
+
+def write_file(path: Path, data: bytes, request: Request | None, mode: int = SHARED_MODE) -> None:
+    """Write a file for the user: a new one, or on request any. Raises ExistingFile, StorageError."""
+    is_replaced = request is not None and str(path) != STANDARD_STREAM
+    (write_whole if is_replaced else write_new)(path, data, mode=mode)
+
+
+def erase_wallet(keystore: "Keystore") -> None:
+    """Delete a wallet after ``Request.DELETE``. Raises MissingFile, StorageError."""
+    keystore.delete()
+
+
+def erase_file(path: Path, on_notice: Notice = log_notice) -> None:
+    """Delete any file of a run or a class after ``Request.DELETE``. A save takes its backup along.
+
+    Raises StorageError.
+    """
+    if path.suffix == SUFFIX:
+        delete_database(path, on_notice)
+    with explain_errors(path, "cannot be deleted: %s"):
+        path.unlink(missing_ok=True)

@@ -1,0 +1,115 @@
+"""Exporting and importing saves. An export can take a class along, as the notes of its run."""
+
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+import msgspec
+
+from app.base.storage.database import Tables
+from app.base.storage.errors import StorageError
+from app.base.storage.saves import (
+    LAST,
+    SaveDocument,
+    Saves,
+    check_name,
+    get_other_tables,
+    make_identity,
+    open_save_file,
+    read_save_file,
+)
+from app.run.classes.migration import find_class_of, is_migrated, migrate
+from app.run.classes.record import ClassRecord
+from app.run.destroying import Remains, Request, replace_save, write_file, write_save
+from app.run.saves.states import has_later_state, list_states, read_run
+from app.run.tag import NOTES, put_tag, read_highlight, read_tag
+from chain.errors import ChainroomError
+
+
+def find_saved_class(saves: Saves, name: str, *, is_wanted: bool = False) -> ClassRecord | None:
+    """Return the class of a save, if anything has happened in it. One that ``is_wanted`` gets a record if need be."""
+    try:
+        document = read_run(saves, name)
+        record = find_class_of(migrate(saves, lambda _: None, document if is_wanted else None), document)
+    except StorageError:
+        return None
+    return record if record is not None and record.has_begun else None
+
+
+def export_save(
+    saves: Saves, name: str, target: Path, record: ClassRecord | None, *, overwrite: bool, more: Tables | None = None
+) -> Path:
+    """Write a copy of a save with the record of its class, or else without any answers. Return the file.
+
+    Raises the errors of ``Saves.export``.
+    """
+    document = None
+    with suppress(ChainroomError):  # that of a newer release is copied as it is
+        saved = read_run(saves, name)
+        if record is not None or read_highlight(saved, NOTES):
+            document = _put_notes(saved, record)
+    write = partial(write_file, request=Request.FORCE if overwrite else None)
+    return saves.export(name, target, write=write, more=more, document=document)
+
+
+def _put_notes(document: SaveDocument, record: ClassRecord | None) -> SaveDocument:
+    highlights = [highlight for highlight in document.get("highlights", ()) if highlight["kind"] != NOTES]
+    if record is not None:
+        text = msgspec.json.encode(record).decode()
+        highlights.append({"time_us": document["end_us"], "kind": NOTES, "text": text})
+    changed = document | {"highlights": highlights}
+    return put_tag(changed, read_tag(document))  # an id that is made up would change with the notes
+
+
+def import_save(saves: Saves, source: Path, name: str | None = None, *, overwrite: bool = False) -> str:
+    """Import a run from a file. Return its name, by default that of ``Saves.choose_name``.
+
+    Raises MissingFile, DamagedFile, NewerFile, ExistingFile, StorageError, InvalidInput, with no changes made.
+    """
+    document = read_save_file(source)
+    tables = get_other_tables(open_save_file(source))
+    name = saves.choose_name(source) if name is None else check_name(name)
+    if overwrite:
+        migrate(saves, lambda _: None)  # the save that goes may have the only notes of a class
+    request = Request.FORCE if overwrite else None
+    write_save(saves, name, document, request, other_tables=tables, identity=make_identity())
+    return name
+
+
+def separate_last(saves: Saves) -> None:
+    """Make an imported last run a run of its own if it has gone on here, or that later state would pass for it.
+
+    A class finds the right state itself, by its record. Raises StorageError.
+    """
+    with saves.lock(LAST):
+        document = read_run(saves, LAST)
+        tag = read_tag(document)
+        if not tag.class_id and has_later_state(list_states(saves, document["seed"]), tag):
+            replace_save(saves, LAST, put_tag(document, tag.copy()), Remains())
+
+
+def import_record(saves: Saves, document: SaveDocument) -> ClassRecord | None:
+    """Return the class that an imported run has brought, and say if it stays as it was here."""
+    if not (notes := read_highlight(document, NOTES)):
+        return None
+    record = find_class_of(migrate(saves, saves.on_notice), document)
+    if record is None or not record.has_begun:
+        return None
+    if not is_migrated(record, document):
+        saves.on_notice(f"The class {record.title} gets the file's answers when it is next opened.")
+    elif difference := _describe_difference(record, msgspec.json.decode(notes, type=ClassRecord)):
+        saves.on_notice(difference)
+    return record
+
+
+def _describe_difference(record: ClassRecord, arrived: ClassRecord) -> str:
+    """Return what a class hasn't taken over from a file. Empty unless it has gone on here."""
+    if record.sittings == arrived.sittings and (record.sittings or arrived.opened_s in (0, record.opened_s)):
+        return ""
+    text = f"The class {record.title} keeps the students, answers and payments that it has here"
+    text += ", and gets any questions that only the file has."
+    here = {member.first_name for member in record.members}
+    if absent := [member.first_name for member in arrived.members if member.first_name not in here]:
+        text += f" Only in the file: {', '.join(absent)}."
+        text += " Unless you have removed them, their answers count once they join."
+    return text

@@ -1,0 +1,161 @@
+"""Writes the record of the class that a host serves, whenever it has changed.
+
+The host writes the record before the journal. So after a kill the record may be ahead of the run, but never behind it.
+"""
+
+import secrets
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
+
+import msgspec
+from msgspec.structs import replace
+
+from app.run.classes.links import find_class, join_class
+from app.run.classes.migration import name_beginning
+from app.run.classes.record import ClassRecord, get_path, hold_class, read_held_record, write_record
+from app.run.saves.saved_classes import find_landmark
+from app.run.session import Session
+from app.server.classroom.members import seat_members
+from app.server.host import SessionHost
+from chain.errors import CommandRefused
+
+
+class RecordKeeper:
+    """Holds the class of a host's run. A run without one gets a new class, which has no file until it is needed."""
+
+    def __init__(self, host: SessionHost) -> None:
+        """Raises StorageError, also if another program holds the class."""
+        self._host = host
+        self._session = host.session
+        self._holding = ExitStack()
+        self._is_holding = False
+        self._sitting = secrets.token_hex(4)
+        self._written: ClassRecord | None = None
+        self._pending: ClassRecord | None = None
+        self._build: Callable[[ClassRecord], ClassRecord] = lambda record: record
+        stored = self._read()
+        self.is_saved = stored is not None
+        """Whether the class has a file, or gets one even before anything has happened in it."""
+        self.record = stored or self._begin()
+        """The class when it was last looked at."""
+        self._counted = self._read_work(self.record)
+
+    def follow(self, build: Callable[[ClassRecord], ClassRecord]) -> None:
+        """Begin to record a class that has been loaded. ``build`` returns a record with what has happened in it.
+
+        Loading may fill in defaults and give members their seats. That is no work, so it is counted from here.
+        """
+        self._build = build
+        self._counted = self._read_work(self._copy_built())
+
+    def _copy_built(self) -> ClassRecord:
+        """Return the class as it is now, in a copy that a thread can write."""
+        built = msgspec.to_builtins(self._build(self.record), str_keys=True)
+        return msgspec.convert(built, ClassRecord, str_keys=True)
+
+    def _read(self) -> ClassRecord | None:
+        saves = self._host.saves
+        find_class(saves, self._session)
+        class_id = self._session.tag.class_id
+        if not (class_id and any(saves.directory.glob(f"{get_path(saves, class_id).name}*"))):
+            return None
+        self._hold(class_id)
+        return read_held_record(saves, class_id, saves.on_notice)
+
+    def _begin(self) -> ClassRecord:
+        """Return a new class. People who have come without their record keep its id, by which it is deleted."""
+        tag = self._session.tag
+        run = self._session.simulation
+        beginning = name_beginning(run.seed, run.log)
+        known_id = tag.class_id if beginning or tag.class_us is None else ""
+        class_id = known_id or secrets.token_hex(4)
+        if beginning and not known_id:  # up to 0.3.0, tokens had no salt
+            return ClassRecord(class_id, beginnings=[beginning])
+        return ClassRecord(class_id, salt=class_id)
+
+    def _hold(self, class_id: str) -> None:
+        if not self._is_holding:
+            self._holding.enter_context(hold_class(self._host.saves, class_id))
+            self._is_holding = True
+
+    def enter(self, session: Session) -> None:
+        """Make a run the class's network or its lesson, and the class the latest, even if the clock is behind."""
+        if session is not self._session:
+            self._note_landmark()
+            self._session.class_name = self._session.class_name if session.is_lesson else ""
+        self._session.is_served = False
+        self._session = session
+        session.is_served = True
+        self.record = replace(
+            self.record,
+            network=self.record.network if session.is_lesson else session.tag.id,
+            lesson=session.tag.id if session.is_lesson else "",
+        )
+        join_class(session, self.record)
+        self.open_after(self.record.opened_s)
+
+    def open_after(self, opened_s: float) -> None:
+        """Make this class later than one that was opened at a time."""
+        self.record = replace(self.record, opened_s=max(time.time(), self.record.opened_s, opened_s + 0.001))
+
+    def _note_landmark(self) -> None:
+        record = self.record
+        landmarks = record.landmarks | {self._session.tag.id: find_landmark(self._session.simulation)}
+        kept = {run_id: landmarks[run_id] for run_id in (record.network, record.lesson) if run_id in landmarks}
+        self.record = replace(record, landmarks=kept)
+
+    def prepare(self, *, is_leaving: bool = False) -> None:
+        """Take what ``write`` is to write. When a run is left, that is done anyway, so that the backup has it all."""
+        if (session := self._host.session) is not self._session:  # as after evm_revert
+            if not session.is_at_work:
+                return
+            try:
+                seat_members(session, self.record.members)
+            except CommandRefused:  # a state that was loaded may have too few nodes; the class stays as it was
+                return
+            self.enter(session)
+        self.record = self._copy_built()
+        join_class(self._session, self.record)
+        self.is_saved |= self.record.has_begun
+        if is_leaving:
+            self._note_landmark()
+        if self.is_saved:
+            self._count_work(is_leaving=is_leaving)
+            if is_leaving or self.record != self._written:
+                self._pending = self.record
+
+    def _read_work(self, record: ClassRecord) -> tuple[ClassRecord, int]:
+        """Return a record without what merely having the class open changes, and the number of its run's commands."""
+        question = record.question and record.question | {"left_s": None}
+        content = replace(record, opened_s=0.0, speed=None, question=question, landmarks={}, sittings={})
+        return content, len(self._session.simulation.log)
+
+    def _count_work(self, *, is_leaving: bool) -> None:
+        """Count the sitting if something was done in it. Only its first command costs a write of the record."""
+        work = self._read_work(self.record)
+        count = self.record.sittings.get(self._sitting, 0)
+        is_due = is_leaving or not count or work[0] != self._counted[0]
+        if is_due and work != self._counted:
+            self._counted = work
+            self.record = replace(self.record, sittings=self.record.sittings | {self._sitting: count + 1})
+
+    @property
+    def is_behind(self) -> bool:
+        """Whether ``write`` has something to do."""
+        return self._pending is not None
+
+    def write(self) -> None:
+        """Write what was prepared. Any thread can do this. Raises StorageError."""
+        if self._pending is not None:
+            self._hold(self._pending.id)
+            write_record(self._host.saves, self._pending)
+            self._written = self._pending
+            self._pending = None
+
+    def close(self) -> None:
+        """Let other programs have the class. Nothing more is written."""
+        self._session.is_served = False
+        self._host.keeper = None
+        self._holding.close()
+        self._is_holding = False

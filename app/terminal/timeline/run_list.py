@@ -1,0 +1,340 @@
+"""The list of runs: scenarios, recordings, and the user's runs as trees of their futures."""
+
+import os
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from typing import Final
+
+from rich.cells import cell_len
+from textual import on
+from textual.content import Content
+from textual.widgets import OptionList
+
+from app.base.models import Choice
+from app.base.storage.file_names import has_suffix
+from app.base.storage.import_export import read_path, read_text
+from app.base.storage.saves import SUFFIX, check_name
+from app.base.text import clean, fit
+from app.run.names import name_time
+from app.run.saves.family_tree import draw_lines
+from app.run.saves.run_list import CLASS, OPEN, RunList, find_run_key
+from app.run.saves.run_rows import Row, Run
+from app.run.saves.saved_classes import name_serve
+from app.run.saves.starting import FILE, LIVE, OWN, Source, parse_choice
+from app.run.saves.tidying import delete_run, rename_run, rename_save
+from app.run.session import Session
+from app.run.sharing import is_line
+from app.terminal.shell.dialogs import WIDTH, ChoiceDialog, NameDialog
+from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
+from app.terminal.timeline.open_futures import FUTURE, compare_future, go_to_future
+from app.terminal.wallet_dialogs.program import WalletProgram
+from chain.errors import ChainroomError
+
+COMPARE: Final = "compare"
+"""The kind of the result that asks for a comparison with a future."""
+MIN_LINE_CELLS: Final = 10
+_FRAME_CELLS: Final = 9
+_BUTTON_FRAME_CELLS: Final = 3
+_MARKER: Final = "open"
+
+
+class OpenDialog(ChoiceDialog):
+    """Select a scenario or saved run, or paste a shared moment or the path of a file."""
+
+    app: WalletProgram
+
+    def __init__(self, *, is_at_open_run: bool = False) -> None:
+        comparing = "Compare this future with the open one."
+        presenting = "Open this recording paused and in presenter mode, to step through its captions."
+        self._compare = FormButton("Compare", self._choose_comparison, "f3", compact=True, tooltip=comparing)
+        self._other = FormButton("Replay", self._choose_other, "f4", compact=True, tooltip="Open it the other way.")
+        self._presenter = FormButton("Present", self._present, "f5", compact=True, tooltip=presenting)
+        self._opener = FormButton("Open", self._choose_line, compact=True, variant="primary")
+        buttons = [
+            self._compare,
+            FormButton("Delete", self._delete_line, "f8", compact=True, tooltip="Delete this run or save."),
+            FormButton("Rename", self._ask_for_name, "f2", compact=True, tooltip="Rename this run or save."),
+            self._presenter,
+            self._other,
+            self._opener,
+        ]
+        self._is_searching = False
+        choices = self._list_runs()
+        current = self._find_open_key() if is_at_open_run else self._runs.latest_named
+        hint = "type to search, or paste a moment or a file's path"
+        super().__init__("Replay or open a run", choices, current or "new/", hint=hint, others=buttons)
+
+    def show_choices(self, choices: Sequence[Choice], current: str) -> None:
+        """List the runs. One that can't be read can be selected too, so that it can be deleted."""
+        super().show_choices([choice._replace(is_possible=True) for choice in choices], current)
+
+    def _list_runs(self) -> list[Choice]:
+        """Read the list. The run on screen takes its number from there, so that the header has the same name."""
+        app = self.app
+        self._runs = RunList(app.saves, app.run_shown, app.list_unsaved())
+        if (row := self._runs.open_row) is not None:
+            app.run_shown.tag.number = row.number
+        self._tree_lines = self._draw_trees()
+        return self._runs.choices
+
+    def _find_open_key(self) -> str:
+        """Return the key of the run on screen, or of the save that is being replayed."""
+        keys = (key for key, row in self._runs.rows.items() if row is self._runs.open_row)
+        return next(keys, self._find_save_key(self.app.run_shown.tag.save.name))
+
+    def _find_save_key(self, name: str) -> str:
+        keys = (key for key, row in self._runs.rows.items() if row.save is not None and row.save.name == name)
+        return next(keys, f"save/{name}")
+
+    # Drawing ---------------------------------------------------------------------------------------------------------
+
+    def _draw_trees(self) -> dict[str, Content]:
+        """Return the lines of all futures by their keys: name, whether it is open, its line, and its length."""
+        room = self._measure_room()
+        lines = {}
+        for tree in self._runs.trees:
+            rows = [self._runs.rows[key] for key in tree.keys]
+            titles = [branch.prefix + clean(row.name) for branch, row in zip(tree.branches, rows, strict=True)]
+            times = [name_time(branch.end_us) for branch in tree.branches]
+            time_cells = max(map(len, times))
+            free = room - len(_MARKER) - time_cells - 4
+            title_cells = min(max(map(cell_len, titles)), free - MIN_LINE_CELLS)
+            drawn = draw_lines(tree.branches, free - title_cells)
+            for key, row, title, line, time in zip(tree.keys, rows, titles, drawn, times, strict=True):
+                is_open = row is self._runs.open_row
+                marker = f"  {_MARKER if is_open else '':{len(_MARKER)}} "
+                style = "bold" if is_open else ""
+                lines[key] = Content.assemble(
+                    (fit(title, title_cells) + marker, style), (line, style or "dim"), (f" {time:>{time_cells}}", "dim")
+                )
+        return lines
+
+    def build_line(self, choice: Choice, title_cells: int) -> Content:
+        """Draw futures as a tree, unless a search has torn that apart."""
+        tree_line = None if self._is_searching else self._tree_lines.get(choice.key)
+        return tree_line or super().build_line(choice, title_cells)
+
+    @on(OptionList.OptionHighlighted)
+    def on_run_highlighted(self) -> None:
+        """Remove what was said about the line before, and show the buttons for this one."""
+        self.form.show_message("")
+        row = self._get_row()
+        key, other = self._list_ways()
+        self._compare.display = self._find_comparable() is not None
+        self._other.display = bool(other)
+        self._other.title = _name_way(other)
+        self._opener.title = _name_way(key) if row.run and row.save else "Open"
+        self._presenter.display = True
+        self._presenter.display = self._has_room(lambda button: button.title)  # its replay can be presented, too
+        has_keys = self._has_room(_label_with_key)
+        for button in self.form.buttons:
+            button.disabled = not button.display
+            button.label = Content(_label_with_key(button) if has_keys else button.title)
+            button.refresh(layout=True)
+
+    def _has_room(self, label: Callable[[FormButton], str]) -> bool:
+        cells = sum(len(label(button)) + _BUTTON_FRAME_CELLS for button in self.form.buttons if button.display)
+        return cells < self._measure_room() + _BUTTON_FRAME_CELLS
+
+    def _measure_room(self) -> int:
+        return min(WIDTH, self.app.size.width) - _FRAME_CELLS
+
+    # Choosing --------------------------------------------------------------------------------------------------------
+
+    def _get_key(self) -> str:
+        option = self._list.highlighted_option
+        return "" if option is None else option.id or ""
+
+    def _get_row(self) -> Row:
+        return self._runs.rows.get(self._get_key(), Row())
+
+    def _list_ways(self) -> tuple[str, str]:
+        """Return the key of what enter opens and, if the line has both a save and a run, that of the other."""
+        key = self._get_key()
+        row = self._get_row()
+        if row.run is None or row.save is None or row.run.is_open:
+            return key, ""
+        replay = f"save/{row.save.name}"
+        live = find_run_key(row.run)
+        return (replay, live) if self._is_searching or key == replay else (live, replay)  # a typed name means the save
+
+    def _find_future(self) -> str | None:
+        """Return the key that continues the highlighted run, if that is another future of the one on screen."""
+        run = self._get_row().run
+        is_future = run is not None and not run.is_open and run.tag.family == self.app.run_shown.tag.family
+        return find_run_key(run) if run is not None and is_future else None
+
+    def _find_comparable(self) -> str | None:
+        """Return the same, or the key of the highlighted save's replay, if the run on screen has branched from that."""
+        save = self._get_row().save
+        key = self._get_key() if save is None else f"save/{save.name}"
+        replays = (run for run in self.app.futures if run.replay is not None and run is not self.app.session)
+        keys = (f"{OPEN}/{replay.tag.id}" for replay in replays if key == f"save/{replay.tag.save.name}")
+        return self._find_future() or next(keys, None)
+
+    def choose(self, key: str) -> None:
+        """Open a line's run."""
+        self.form.do(self._choose_line)
+
+    def _choose_line(self, _: Values) -> Source | None:
+        return self._find_source(self._list_ways()[0])
+
+    def _choose_other(self, _: Values) -> Source | None:
+        return self._find_source(self._list_ways()[1])
+
+    def _choose_comparison(self, _: Values) -> Source | None:
+        future = self._find_comparable()
+        return None if future is None else Source(COMPARE, future)
+
+    def _find_source(self, key: str) -> Source | None:
+        """The user's own run and that of a class open as they were left. Raises Refused."""
+        source = parse_choice(key)
+        row = self._get_row()
+        run = row.run
+        if row.class_save:
+            return Source(LIVE, row.class_save, title=row.name)
+        if source.kind == CLASS:
+            command = name_serve(self.app.saves, "--class", "--resume", source.name)
+            raise Refused(f"This class has no saved run. To continue or delete it, run: {command}")
+        if run is None or run.is_open or source.kind == "save":
+            return source if key else None
+        is_waiting = run.tag.id in (self._runs.own_id, self.app.class_run and self.app.class_run.tag.id)
+        if is_waiting and self.app.is_visiting:
+            return Source(OWN, run.tag.id)
+        if self._find_future() or source.kind == OPEN:
+            return Source(FUTURE, key)
+        return source._replace(title=row.name)
+
+    def _present(self, _: Values) -> Source:
+        """Return the highlighted run as a slide show. Raises Refused if the line isn't a saved run."""
+        save = self._get_row().save
+        source = parse_choice(self._get_key()) if save is None else Source("save", save.name)
+        if source.kind not in ("save", LIVE, FILE):
+            raise Refused("Only a saved run can be presented.")
+        return source._replace(kind="save" if source.kind == LIVE else source.kind, is_presented=True)
+
+    # Tidying ---------------------------------------------------------------------------------------------------------
+
+    def _get_own_name(self, key: str) -> str:
+        """Return the name of the save behind a key. Raises Refused if that isn't one of the user's."""
+        source = self._find_source(key) if key.startswith(f"{CLASS}/") else parse_choice(key)
+        if source is None or source.kind not in (LIVE, "save") or not self.app.saves.is_own(source.name):
+            raise Refused("Only your own runs can be renamed or deleted.")
+        return source.name
+
+    def _ask_for_name(self, _: Values) -> None:
+        app = self.app
+        key = self._get_key()
+        row = self._get_row()
+        if row.record is not None:
+            raise Refused("A class gets its name on the teacher's page.")
+        run = row.run if row.save is None else None
+        save_key = key if row.save is None else f"save/{row.save.name}"
+        file_name = self._get_own_name(save_key) if run is None else ""
+
+        def rename(typed: str) -> None:
+            name = check_name(typed)
+            if name == (row.name or file_name):
+                return
+            if any(name == other.name for other in self._runs.rows.values()):
+                raise Refused(f"A run named {name} already exists. Choose another name.")
+            if run is None:
+                rename_save(app.saves, file_name, name, _list_open(app))
+            else:
+                rename_run(app.saves, run.document, name, _list_open(app))
+            choices = self._list_runs()
+            self.show_choices(choices, self._find_save_key(name))
+            app.show()
+
+        app.push_screen(NameDialog("Rename the run", "", row.stem or file_name, rename, "Rename"))
+
+    def _delete_line(self, _: Values) -> None:
+        self._ask_to_delete(*self._list_ways())
+
+    def _ask_to_delete(self, key: str, other: str) -> None:
+        """Ask about one of a line's files. If it has both a save and a run, offer to take the other instead."""
+        app = self.app
+        run = self._get_row().run
+        if key.startswith(f"{OPEN}/"):
+            raise Refused("This run is open. Leave it to delete it.")
+        name = self._get_own_name(key)
+        if key.startswith(f"{LIVE}/") and run is not None and _is_served(run, app.class_run):
+            raise Refused("Your class is in this run. Stop serving it first.")
+
+        def delete(_: Values) -> bool:
+            run_id = delete_run(app.saves, name, _list_open(app))
+            app.futures = [future for future in app.futures if future.tag.id != run_id or future is app.session]
+            self.show_choices(self._list_runs(), "new/")  # a second press must not aim at another run
+            app.show()
+            return True
+
+        def ask_about_other(answer: object) -> None:
+            if answer == other:
+                self.form.do(lambda _: self._ask_to_delete(other, key))
+
+        instead = f"The {'save' if other.startswith('save/') else 'run'} instead"
+        others = [FormButton(instead, lambda _: other, "f4")] if other else []
+        lead = self._runs.describe_deletion(name)
+        title = "Delete the save?" if key.startswith("save/") and run is not None else "Delete the run?"
+        form = Form(title, lead, button="Delete", act=delete, variant="error", others=others)
+        app.push_screen(Dialog(form), ask_about_other)
+
+    def find(self, text: str) -> list[Choice]:
+        """Return the matching runs, or the pasted moment, or what is in the file with this path."""
+        self._is_searching = bool(text.strip())
+        files = []
+        with suppress(ChainroomError):
+            if os.path.isfile(path := read_path(text)):
+                files = [Choice(f"{FILE}/{text.strip()}", "the run in this file", "It is replayed and verified.")]
+                if has_suffix(path.name, SUFFIX):
+                    return files
+                if has_suffix(path.name, ".txt") and is_line(content := read_text(text)):
+                    text = content
+        if is_line(text):
+            return [Choice(f"moment/{text.strip()}", "the moment you pasted", "It is recomputed and verified.")]
+        lines = super().find(text)
+        if text.strip():  # a name means its scenario or save before the runs that are called after it
+            rows = self._runs.rows
+            named = [line for line in lines if line.key not in rows or rows[line.key].save is not None]
+            first = [line for line in named if line.title.casefold().startswith(text.strip().casefold())]
+            lines = [*first, *(line for line in lines if line not in first)]
+        return [*lines, *files]  # a word that is searched for may be a file's name by chance
+
+
+def _label_with_key(button: FormButton) -> str:
+    return f"{button.title}  {button.key}".rstrip()
+
+
+def _is_served(run: Run, class_run: Session | None) -> bool:
+    """Return whether the served class is in a run, or returns to it after its lesson."""
+    if class_run is None:
+        return False
+    return run.tag.id == class_run.tag.id or (run.has_class_now and run.tag.class_id == class_run.tag.class_id)
+
+
+def _name_way(key: str) -> str:
+    return "Replay" if key.startswith("save/") else "Continue"
+
+
+def _list_open(app: WalletProgram) -> list[Session]:
+    """Return the open runs, beginning with the one on screen."""
+    return [app.run_shown, *app.futures, *filter(None, [app.class_run])]
+
+
+def ask_open(app: WalletProgram) -> None:
+    """Ask for a scenario or saved run and open it."""
+    app.push_screen(OpenDialog(), lambda source: _open(app, source) if source else None)
+
+
+def ask_future(app: WalletProgram) -> None:
+    """Open the same list at the run on screen."""
+    app.push_screen(OpenDialog(is_at_open_run=True), lambda source: _open(app, source) if source else None)
+
+
+def _open(app: WalletProgram, source: Source) -> None:
+    if source.kind == "new":
+        app.action_page("timeline.new_run:NewRunScreen")
+    elif source.kind in (FUTURE, COMPARE):
+        app.start(go_to_future if source.kind == FUTURE else compare_future, app, source.name)
+    elif source.kind != OPEN:
+        app.open_run(source)

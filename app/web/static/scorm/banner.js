@@ -1,0 +1,54 @@
+// What the page says above the lessons. Of several problems, it shows the most urgent.
+import { platform } from "./platform.js";
+
+export const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("lessons"));
+export const reloadButton = /** @type {HTMLElement} */ (document.getElementById("reload"));
+const problemText = /** @type {HTMLElement} */ (document.getElementById("problem"));
+export const site = new URL(frame.dataset.address ?? "");
+
+/** In a restored or duplicated tab, Firefox has forgotten the form, so Moodle answers a reload with an error. */
+const RELOAD_HERE =
+  "reload the whole page. If your browser asks whether to send a form again, say yes. " +
+  "If you get an error, open these lessons from your course again.";
+const RELOAD_OPENER = "close this window, reload the whole page of your course, and open these lessons again.";
+/** The stored values are in the platform's page, so reloading a pop-up wouldn't renew them. */
+const isPopUp = platform !== null && platform.top !== window.top;
+const RELOAD = isPopUp ? RELOAD_OPENER : RELOAD_HERE;
+/** The problems that stop the page for good. It then calls the platform no more. */
+const STOPS = {
+  outdated: `This page may not have your latest progress, so it has stopped. To go on, ${RELOAD}`,
+  failed: `Your course could not start these lessons. To try again, ${RELOAD}`,
+  full: "Your course can't store any more progress in these lessons. Please tell your teacher.",
+};
+const WARNINGS = {
+  refused:
+    "Your course can be reached, but is not storing your progress, perhaps because your login has ended or changed. " +
+    "Waiting is unlikely to help. To go on, open these lessons from your course again.",
+  unconfirmed:
+    "Your course has not confirmed that it has stored your progress. " +
+    "Check your connection, and keep this page open. It will keep trying.",
+  silent: `The lessons don't load from ${site.origin}${site.pathname}. Check your connection, or tell your teacher.`,
+  lost: "Your course does not have the last progress that you made in this browser. Please repeat what is missing.",
+  noCredit: "Your course has opened this only for a look, so nothing that you do here is stored or graded.",
+  noPlatform: "No learning platform answers, so your work is not graded. Open these lessons from your course.",
+};
+const ENDED_BY_RELOAD = ["outdated", "failed"];
+
+/** @typedef {keyof typeof STOPS | keyof typeof WARNINGS} Problem */
+
+const problems = new Set();
+
+export const isStopped = () => Object.keys(STOPS).some((problem) => problems.has(problem));
+
+/** Say whether the page has a problem now. */
+export function setProblem(/** @type {Problem} */ problem, isPresent = true) {
+  if (isStopped()) return;
+  if (isPresent) problems.add(problem);
+  else problems.delete(problem);
+  const [shown = "", text = ""] = Object.entries({ ...STOPS, ...WARNINGS }).find(([name]) => problems.has(name)) ?? [];
+  const hidesLoss = problems.has("lost") && shown !== "lost" && !isStopped(); // the next answer ends that notice
+  const whole = hidesLoss ? `${text} ${WARNINGS.lost}` : text;
+  if (problemText.textContent !== whole) problemText.textContent = whole; // a screen reader would repeat it
+  reloadButton.hidden = isPopUp || !ENDED_BY_RELOAD.includes(shown);
+  frame.hidden = isStopped();
+}

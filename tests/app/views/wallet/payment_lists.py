@@ -1,0 +1,202 @@
+"""Lists of payments, with what each pays or why it is refused.
+
+Scripts rely on these results, so they are frozen. Add lists, but change none to suit a new rule.
+"""
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from chain.units import Address
+from chain.wallet.address import encode_address
+
+NAMES = {name: Address(name.encode().ljust(20)) for name in ("Bakery", "Savings", "Omar", "Ines", "Mill, Ltd")}
+BAKERY = encode_address(NAMES["Bakery"])
+SAVINGS = encode_address(NAMES["Savings"])
+
+
+class Paid(NamedTuple):
+    payments: Sequence[str]
+    """Each as ``name coins: memo``."""
+    warnings: Sequence[str] = ()
+    """The beginning of each."""
+
+
+class Refused(NamedTuple):
+    line: int
+    cause: str
+
+
+LISTS: dict[str, Paid | Refused] = {
+    # Paid
+    "Account,Payee,Amount\nChecking,Bakery,2": Paid(["Bakery 2"]),
+    "Name,Wallet,Amount\nThe corner shop,Bakery,2": Paid(["Bakery 2"]),
+    "From,Account,Amount\nSavings,Bakery,2": Paid(["Bakery 2"]),
+    f"Name,Address,Amount\nSavings,{BAKERY},2": Paid(["Bakery 2"]),
+    f"Account,Payee,Amount\n{BAKERY},Bakery,2": Paid(["Bakery 2"]),
+    "Name,Unit price,Total\nBakery,1,2": Paid(["Bakery 2"]),
+    "Account,Savings\nTotal,2\nMemo,Name,Amount\nrent,Bakery,2": Paid(["Bakery 2: rent"]),
+    'Bakery, 2, "rent\nMay"': Paid(["Bakery 2: rent May"]),
+    'Bakery;2;"a\nSavings, 2, b\nSavings, 3, c"': Paid(["Bakery 2: a Savings, 2, b Savings, 3, c"]),
+    f"# wages\nBakery, 2.5, rolls, and coffee\n\n{BAKERY}\t1\tfrom a table\nBakery,3": Paid(
+        ["Bakery 2.5: rolls, and coffee", "Bakery 1: from a table", "Bakery 3"]
+    ),
+    "Bakery, 2.5, rent, May": Paid(["Bakery 2.5: rent, May"]),
+    'to,amount,memo\n"Bakery","2.5","rent, May"': Paid(["Bakery 2.5: rent, May"]),
+    'Bakery,"2,5","rent, May",,\n,,,\n': Paid(["Bakery 2.5: rent, May"]),
+    "Recipient;Amount;Memo\nBakery;2,5;rent, May\n;;": Paid(["Bakery 2.5: rent, May"]),
+    "Bakery\t2,5\trent, May\t\t": Paid(["Bakery 2.5: rent, May"]),
+    "sep=;\nto;amount;memo;;\nBakery;2,5;rent, May": Paid(["Bakery 2.5: rent, May"]),
+    "# March\n\nBakery , 2.50 , rent, May ,,": Paid(["Bakery 2.5: rent, May"]),
+    "Bakery, 2, rent; May\nBakery; 2; a, b\nBakery\t2\tc|d": Paid(
+        ["Bakery 2: rent; May", "Bakery 2: a, b", "Bakery 2: c|d"]
+    ),
+    "to, amount\nBakery;2;rent\nBakery;2": Paid(["Bakery 2: rent", "Bakery 2"]),
+    'Bakery, 2, "rent\nBakery, 2, 5" nails\nBakery, 2, "open\n# end': Paid(
+        ["Bakery 2: rent", 'Bakery 2: 5" nails', "Bakery 2: open"]
+    ),
+    "Bakery, 2, two  spaces <a@b.org>": Paid(["Bakery 2: two  spaces <a@b.org>"]),
+    'Bakery, 2, 4711\nBakery,"2",5\nBakery,2,02.03.2026': Paid(
+        ["Bakery 2: 4711", "Bakery 2: 5", "Bakery 2: 02.03.2026"]
+    ),
+    "Name;Amount;Reference number\nBakery;2;4711": Paid(["Bakery 2: 4711"]),
+    "Name;Amount;Email\nBakery;2;a@b.org": Paid(["Bakery 2"]),
+    "Name;Amount;Memo;\nBakery;2;rent;a@b.org": Paid(["Bakery 2: rent"]),
+    "Bakery\t1.000\trent; May": Paid(["Bakery 1: rent; May"]),
+    "to,amount,memo,checked by\nBakery,2.5,rent,Omar": Paid(["Bakery 2.5: rent"]),
+    "memo,amount,to\nrent,2.5,Bakery": Paid(["Bakery 2.5: rent"]),
+    "AMOUNT (CR);Note;Pay To\n2,5;rent;Bakery": Paid(["Bakery 2.5: rent"]),
+    "Betrag\tVerwendungszweck\tEmpfänger\n2,5\trent\tBakery": Paid(["Bakery 2.5: rent"]),
+    "#,Payee,Value date,Price,Amount,Description\n1,Bakery,1 May,1.25,2.5,rent": Paid(["Bakery 2.5: rent"]),
+    "Order,recipient_name,total,reference\n#12,Bakery,2.5,rent": Paid(["Bakery 2.5: rent"]),
+    'Name,Address,Amount,Memo\nBakery,"1 Mill Lane, Leeds",2.5,rent': Paid(["Bakery 2.5: rent"]),
+    "Payments of May;;\n\nmemo;to;amount;;\nrent;Bakery;2,5;;": Paid(["Bakery 2.5: rent"]),
+    "amount,Mpokeaji,memo\n2.5,Bakery,rent": Paid(["Bakery 2.5: rent"]),
+    "Name, first;Amount;Memo;Date\nBakery;5;rent;1 May": Paid(["Bakery 5: rent"]),
+    "Name, first\tReference\tAmount\nBakery\t4711\t5": Paid(["Bakery 5: 4711"]),
+    "Name, first;Reference;Amount\nBakery;4711;5": Paid(["Bakery 5: 4711"]),
+    "Name;Amount;\nBakery;2;a@b.org": Paid(["Bakery 2: a@b.org"]),
+    "Omar, 2, 5": Paid(["Omar 2: 5"]),
+    "Omar, 1, 000": Paid(["Omar 1: 000"]),
+    "Name,Amount,Info\nOmar,2,rent": Paid(["Omar 2: rent"]),
+    "Name,Amount,Item\nOmar,2,rent": Paid(["Omar 2: rent"]),
+    "Date,Account,Description,Amount\n2026-03-02,Savings,Omar,12.5": Paid(["Savings 12.5: Omar"]),
+    "Date,Account,Counterparty,Amount\n2026-03-02,Savings,Nobody,12.5": Paid(["Savings 12.5"]),
+    ";May;\nName;Amount;Reference\nOmar;15;4711": Paid(["Omar 15: 4711"]),
+    "Nom;Montant;Commentaire\nOmar;1;rent": Paid(["Omar 1: rent"]),
+    # Paid with a warning
+    "Name,Amount,Price,Total\nBakery,5,2,10": Paid(
+        ["Bakery 5"], ["Line 1: the amounts are from “Amount”", "Line 2 pays 5, not 5,2"]
+    ),
+    "Bakery,2,50 rent": Paid(["Bakery 2: 50 rent"], ["Line 1 pays 2, not 2,50"]),
+    "Name,Amount,Date,Memo\nBakery,2,500": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,500"]),
+    'Bakery, 2, "rent\nSavings, 2, nails of 5"': Paid(
+        ["Bakery 2: rent", 'Savings 2: nails of 5"'], ["Line 2 is read on its own"]
+    ),
+    "Name,Amount,Total\nBakery,2,2": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,2"]),
+    "Name,Amount (CR),Amount (EUR)\nBakery,2,7": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,7"]),
+    "Name,Amount,Year,Memo\nBakery,2,2026": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,2026"]),
+    "Name,Amount,Reference\nBakery,2,4711": Paid(["Bakery 2: 4711"], ["Line 2 pays 2, not 2,4711"]),
+    "Bakery,2,3 tickets": Paid(["Bakery 2: 3 tickets"], ["Line 1 pays 2, not 2,3"]),
+    "Bakery,2,2026 fees": Paid(["Bakery 2: 2026 fees"], ["Line 1 pays 2, not 2,2026"]),
+    "id,to,amount,memo,date\n1,Bakery,2,5": Paid(["Bakery 2: 5"], ["Line 2 pays 2, not 2,5"]),
+    'Bakery, 2, "rent\nBakery, 2, nails of 5"\nBakery, 2, "open\n# end': Paid(
+        ["Bakery 2: rent", 'Bakery 2: nails of 5"', "Bakery 2: open"], ["Line 2 is read on its own"]
+    ),
+    "id,to,amount,memo\n1,Bakery,2,5": Paid(["Bakery 2: 5"], ["Line 2 pays 2, not 2,5"]),
+    "to,amount,email\nBakery,2,5": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,5"]),
+    "Omar,12,10 pizzas": Paid(["Omar 12: 10 pizzas"], ["Line 1 pays 12, not 12,10"]),
+    "Omar,12,10 pizzas\nInes,5,rent": Paid(["Omar 12: 10 pizzas", "Ines 5: rent"], ["Line 1 pays 12, not 12,10"]),
+    "Omar,12,24 March": Paid(["Omar 12: 24 March"], ["Line 1 pays 12, not 12,24"]),
+    "Omar,12,100 flyers\nInes,5,rent": Paid(["Omar 12: 100 flyers", "Ines 5: rent"], ["Line 1 pays 12, not 12,100"]),
+    "Omar,12,3 pizzas": Paid(["Omar 12: 3 pizzas"], ["Line 1 pays 12, not 12,3"]),
+    "Omar,2,5 rent": Paid(["Omar 2: 5 rent"], ["Line 1 pays 2, not 2,5"]),
+    "Omar,2,50 rent": Paid(["Omar 2: 50 rent"], ["Line 1 pays 2, not 2,50"]),
+    "Omar,2,50€": Paid(["Omar 2: 50€"], ["Line 1 pays 2, not 2,50"]),
+    "Omar,12,10 euros for lunch": Paid(["Omar 12: 10 euros for lunch"], ["Line 1 pays 12, not 12,10"]),
+    "Name,Amount,Memo\nSavings,1,500\nSavings,5": Paid(["Savings 1: 500", "Savings 5"], ["Line 2 pays 1, not 1,500"]),
+    "Name,Amount,Memo\nOmar,2,50": Paid(["Omar 2: 50"], ["Line 2 pays 2, not 2,50"]),
+    "Name,Amount,Reference\nOmar,2,0001": Paid(["Omar 2: 0001"], ["Line 2 pays 2, not 2,0001"]),
+    "Name,Amount,Room,Memo\nOmar,2,12": Paid(["Omar 2"], ["Line 2 pays 2, not 2,12"]),
+    "Name;Amount;Room;Memo\nOmar,2,12,rent": Paid(["Omar 2: rent"], ["Line 2 pays 2, not 2,12"]),
+    "Name,Amount,Total,Memo\nOmar,5,5,bus\nInes,7,12,lunch": Paid(
+        ["Omar 5: bus", "Ines 7: lunch"], ["Line 1: the amounts are from “Amount”", "Line 2 pays 5, not 5,5"]
+    ),
+    "Name;Betrag;Summe\nOmar;5;5\nInes;7;12": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts are from “Betrag”"]),
+    "Name;Coins;Total\nOmar;5;5\nInes;7;12": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts are from “Coins”"]),
+    "Name;Total;Amount\nOmar;5;5\nInes;12;7": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts are from “Amount”"]),
+    "Name,Amount,Fee,Total\nOmar,5,0.5,5.5": Paid(["Omar 5"], ["Line 1: the amounts are from “Amount”"]),
+    "Name,Amount,,Total\nOmar,5,,12\nInes,7,,": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts are from “Amount”"]),
+    "Name,Amount,Tax,Total\nOmar,5,0.5,5.5": Paid(["Omar 5"], ["Line 1: the amounts are from “Amount”"]),
+    "Name,Amount,Account\nOmar,2,Savings": Paid(["Omar 2"], ["Line 1: the recipients are from “Name”"]),
+    "To,Contact,Amount\nOmar,Ines,2": Paid(["Omar 2"], ["Line 1: the recipients are from “To”"]),
+    "Name;Amount;Total\nOmar;2 pizzas;10": Paid(["Omar 10"], ["Line 1: the amounts are from “Total”"]),
+    # Refused
+    "Name;Amount;Total\nOmar;1.2E+03;1205": Refused(2, "amount '1.2E+03'"),
+    "Account,Payee,Amount\nSavings,Bakry,2": Refused(1, "“Account” and “Payee” could both be the recipients"),
+    "Account,Name,Amount\nSavings,Bakry,2": Refused(1, "“Account” and “Name” could both be the recipients"),
+    "Account,Amount,Payee\nSavings,2,Bakery": Refused(1, "“Account” and “Payee” could both be the recipients"),
+    "Account,Counter Party,Amount\nSavings,Bakery,2": Refused(
+        1, "“Account” and “Counter Party” could both be the recipients"
+    ),
+    f"Account,Payee,Amount\n{SAVINGS},Bakry,2": Refused(1, "“Account” and “Payee” could both be the recipients"),
+    f"Payee,Account,Amount\nBakery,{SAVINGS},2": Refused(1, "“Payee” and “Account” could both be the recipients"),
+    f"Name,Amount,Address\nBakery,2,{SAVINGS}": Refused(1, "“Name” and “Address” could both be the recipients"),
+    "To,Contact,Amount\nBakery,Savings,2\nBakry,Savings,3": Refused(3, "Nobody has this name"),
+    "Name,Contact,Amount\nBakry,Savings,2": Refused(2, "Nobody has this name"),
+    "Name,Price,Line total\nBakery,2,10": Refused(1, "“Price” and “Line total” could both be the amounts"),
+    "Name,Amount due,Amount paid\nBakery,2,10": Refused(1, "“Amount due” and “Amount paid” could both be the amounts"),
+    "Date,Counter Party,Reference,Amount\nMay,Bakery,rent,2": Refused(1, "no column is named for the recipients"),
+    "Bakery,5\nName,Amount\nSavings,7": Refused(1, "above the heading in line 2"),
+    "Books,Bakry,5\nMemo,Name,Amount\nRent,Savings,7": Refused(1, "above the heading in line 2"),
+    "Books,Bakery,5\nMemo,Name,Amount": Refused(1, "above the heading in line 2"),
+    "Order,Name,Amount\n#1,Bakry,5\n#2,Savings,7": Refused(2, "Nobody has this name"),
+    "Bakery,1,000 coins": Refused(1, "1,000 could be one number"),
+    "Bakery, 2,5 rent": Refused(1, "2,5 could be one number"),
+    "Name, Amount, Memo\nBakery, 2,50 rent": Refused(2, "2,50 could be one number"),
+    "Bakery": Refused(1, "a recipient and an amount are needed"),
+    "Nobody, 1": Refused(1, "Nobody has this name"),
+    "Bakery, none": Refused(1, "amount 'none': it must be a positive number of coins with at most 9 decimals"),
+    "Bakery, 0": Refused(1, "the amount is 0"),
+    "Bakery, 1, a\u202eb": Refused(1, "the memo has U+202E at position 1, a control character"),
+    "Bakery, 2,5, lunch": Refused(1, "2,5 could be one number"),
+    "Bakery, 1,000": Refused(1, "1,000 could be one number"),
+    "Bakery, 1,000.50 CR, rent": Refused(1, "1,000.50 could be one number"),
+    "Bakery, 1.000,50": Refused(1, "1.000,50 could be one number"),
+    "Bakery;1.000;rent": Refused(
+        1, "amount '1.000': it must be unambiguous in a list with decimal commas: 1000 or 1,0"
+    ),
+    "Bakery\t2,5\nBakery\t1.000": Refused(
+        2, "amount '1.000': it must be unambiguous in a list with decimal commas: 1000 or 1,0"
+    ),
+    "to,memo,price,total\nBakery,rent,1,2": Refused(1, "“price” and “total” could both be the amounts"),
+    "a,amount,b,c\nBakery,1,x,y": Refused(1, "no column is named for the recipients"),
+    "memo,to,amount\nrent,Bakery,2,5": Refused(2, "it has more cells than the heading"),
+    "to,amount,team,memo\nBakery,2,5,sales,rent": Refused(2, "it has more cells than the heading"),
+    "to,amount,email\nBakery,2,5,a@b.org": Refused(2, "2,5 could be one number"),
+    "Bakry,2\nto,amount\nBakery,2": Refused(1, "above the heading in line 2"),
+    "Bakry,2,total\nBakery,2": Refused(1, "Nobody has this name"),
+    "Bakery, 1\nBakery, x": Refused(2, "amount 'x': it must be a positive number of coins with at most 9 decimals"),
+    "Bakry,,rent\nBakery,2\nBakery,3": Refused(1, "if this is a heading, begin it with #"),
+    "Bakry,two,rent\nBakery,2\nBakery,3": Refused(1, "if this is a heading, begin it with #"),
+    "Mpokeaji,Kiasi\nBakery,2\nBakery,3": Refused(1, "if this is a heading, begin it with #"),
+    "Omar, 2,50 rent": Refused(1, "2,50 could be one number"),
+    "Omar,1,000 rent": Refused(1, "1,000 could be one number"),
+    "Omar,2,5": Refused(1, "2,5 could be one number"),
+    "Omar,2,5 CR": Refused(1, "2,5 could be one number"),
+    "Omar,1,500 coins": Refused(1, "1,500 could be one number"),
+    "Omar,12,4711": Refused(1, "12,4711 could be one number"),
+    "Savings,1,000": Refused(1, "1,000 could be one number"),
+    "Name,Amount,Memo\nSavings,1,000\nSavings,5": Refused(2, "1,000 could be one number"),
+    "Name,Amount,Memo\nSavings,1,000.50": Refused(2, "1,000.50 could be one number"),
+    "Name,Amount,Date,Memo\nSavings,1,000": Refused(2, "1,000 could be one number"),
+    "Name;Sum;Total;Memo\nOmar;5;6;bus": Refused(1, "“Sum” and “Total” could both be the amounts"),
+    "Name;Price;Total\nOmar;2;10": Refused(1, "“Price” and “Total” could both be the amounts"),
+    "Account,Payee,Amount\nSavings,Omar,2": Refused(1, "“Account” and “Payee” could both be the recipients"),
+    "Name,Amount,Payee\nInes,2,Omar": Refused(1, "“Name” and “Payee” could both be the recipients"),
+    "Name,Wallet,Amount\nOmar,Savings,2": Refused(1, "“Name” and “Wallet” could both be the recipients"),
+    "Books,Omar,5\nMemo,Name,Amount\nRent,Omar,7": Refused(1, "above the heading in line 2"),
+    "Omar; 2,5\nOmar; 1.000": Refused(
+        2, "amount '1.000': it must be unambiguous in a list with decimal commas: 1000 or 1,0"
+    ),
+    "my secret password": Refused(1, "a recipient and an amount are needed"),
+}

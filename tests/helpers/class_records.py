@@ -1,0 +1,52 @@
+"""Records of classes, and runs that carry them, made without a server."""
+
+import msgspec
+
+from app.base.storage.saves import SaveDocument
+from app.run.classes.record import ClassRecord, Member
+from app.run.saves.last_run import build_document
+from app.run.saves.starting import build_session
+from app.run.session import Session
+from app.run.tag import NOTES
+from chain.simulation.commands import TakeNode
+from chain.units import SECOND
+
+CLASS = "7a7a7a7a"
+OTHER_CLASS = "8b8b8b8b"
+
+
+def get_address(name: str) -> bytes:
+    return name.encode().ljust(20)
+
+
+def build_record(*names: str, **fields: object) -> ClassRecord:
+    """Return a class whose members have the nodes from 0 on."""
+    members = [Member(node, name, name, get_address(name)) for node, name in enumerate(names)]
+    return ClassRecord(**{"id": CLASS, "members": members} | fields)
+
+
+def build_question(ask: str = "Why?", **fields: object) -> dict:
+    """Return a saved question. By default, its first answer has been revealed as right."""
+    return msgspec.to_builtins({"ask": ask, "answers": ["yes", "no"], "right": 0} | fields, str_keys=True)
+
+
+def join(session: Session, node: int, name: str) -> None:
+    """Let someone join, a second later."""
+    session.simulation.run_until(session.now_us + SECOND)
+    session.go_live()
+    session.submit(TakeNode(node, name, get_address(name)))
+
+
+def build_run(*names: str, seed: int = 1) -> Session:
+    session = build_session("quiet", seed, None)
+    for node, name in enumerate(names):
+        join(session, node, name)
+    return session
+
+
+def build_noted(session: Session, **notes: object) -> SaveDocument:
+    """Return a run with the class in its notes, as 0.7.0 saved it."""
+    document = build_document(session)
+    text = msgspec.json.encode({"id": CLASS} | notes).decode()
+    document["highlights"] += ({"time_us": document["end_us"], "kind": NOTES, "text": text},)
+    return document
