@@ -40,7 +40,7 @@ from chain.crypto import signatures
 from tests.helpers import watchdog
 
 if TYPE_CHECKING:
-    from playwright.async_api import Page
+    from playwright.async_api import Browser, Page
 
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # otherwise each program that a test starts compiles all modules again
 sys.dont_write_bytecode = False
@@ -114,7 +114,7 @@ def find_tier(test: pytest.Function) -> str:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
-    """Mark each test with its tier, and start with the files of the slow tiers.
+    """Mark each test with its tier and event loop, and start with the files of the slow tiers.
 
     With a number in ``CHAINROOM_ORDER``, files and their tests are shuffled; the same number repeats their order.
     """
@@ -127,6 +127,8 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
         for test in tests:
             tiers.append(find_tier(test))
             test.add_marker(tiers[-1])
+            if "chromium" in test.fixturenames:
+                test.add_marker(pytest.mark.asyncio(loop_scope="module"), append=False)
         file_order[path] = (min(map(TIERS.index, tiers)), draw())
     items.sort(key=lambda test: (*file_order[test.path], draw()))
 
@@ -318,40 +320,55 @@ def serve(tmp_path: Path) -> Iterator[Serve]:
         yield start
 
 
-@pytest_asyncio.fixture
-async def open_page() -> AsyncIterator[OpenPage]:
-    """``await open_page(PHONE)`` opens an empty page for another visitor. An error in a script fails the test."""
+page_fixture = pytest_asyncio.fixture(loop_scope="module")
+"""Declares an asynchronous fixture for tests with pages. These run in the event loop of their file's browser."""
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def chromium() -> AsyncIterator["Browser"]:
+    """The browser that the tests of a file share."""
     from playwright.async_api import async_playwright, expect
 
     expect.set_options(timeout=PATIENCE_MS)
-    chromium = find_program(*CHROMIUM)
-    mistakes = []
+    program = find_program(*CHROMIUM)
     is_root = hasattr(os, "geteuid") and os.geteuid() == 0
     async with async_playwright() as playwright:
         browser = await playwright.chromium.launch(
-            executable_path=chromium, args=QUIET, chromium_sandbox=not is_root, timeout=PATIENCE_MS
+            executable_path=program, args=QUIET, chromium_sandbox=not is_root, timeout=PATIENCE_MS
         )
-
-        async def open_as(device: dict[str, object] = PHONE) -> "Page":
-            page = await (await browser.new_context(reduced_motion="reduce", **device)).new_page()
-            page.set_default_timeout(PATIENCE_MS)
-            page.on("pageerror", mistakes.append)
-            page.context.on("console", lambda message: print(message.text))  # for the report of a failed test
-            return page
-
-        yield open_as
-        async with asyncio.timeout(PATIENCE_MS / 1000):  # a page that is stuck could keep it open
+        yield browser
+        async with asyncio.timeout(PATIENCE_MS / 1000):
             await browser.close()
+
+
+@page_fixture
+async def open_page(chromium: "Browser") -> AsyncIterator[OpenPage]:
+    """``await open_page(PHONE)`` opens an empty page for another visitor, who shares no storage, cookies or cache with
+    any other. An error in a script fails the test.
+    """
+    mistakes = []
+
+    async def open_as(device: dict[str, object] = PHONE) -> "Page":
+        page = await (await chromium.new_context(reduced_motion="reduce", **device)).new_page()
+        page.set_default_timeout(PATIENCE_MS)
+        page.on("pageerror", mistakes.append)
+        page.context.on("console", lambda message: print(message.text))  # for the report of a failed test
+        return page
+
+    yield open_as
+    async with asyncio.timeout(PATIENCE_MS / 1000):  # a page that is stuck could keep its context open
+        for context in chromium.contexts:
+            await context.close()
     assert not mistakes
 
 
-@pytest_asyncio.fixture
+@page_fixture
 async def phone(open_page: OpenPage) -> "Page":
     """An empty page of 390×844 with touch input."""
     return await open_page(PHONE)
 
 
-@pytest_asyncio.fixture
+@page_fixture
 async def desktop(open_page: OpenPage) -> "Page":
     """An empty page of 1280×800."""
     return await open_page(DESKTOP)

@@ -14,6 +14,7 @@ from app.figures.model import Type
 from tests.browser.bridge import Bridge
 from tests.browser.flaws import PHONE, TURNED_PHONE, find_flaws_both_ways
 from tests.browser.player import FIND_SPOT, OPENING_MS, SIDEWAYS, UPRIGHT, Player, Typist, stop_clock, wait_until_ready
+from tests.conftest import page_fixture
 from tests.helpers.lesson_files import sample_course
 from tests.helpers.web_lessons import CAST_LESSON, FIGURE_LESSON, STORY_LESSON
 
@@ -39,12 +40,12 @@ TRANSLATE = """(keepsNodes) => {
 """Translates into capitals. Firefox rewrites a text in place, and Chrome replaces it with an element."""
 
 
-@pytest.fixture
+@page_fixture
 async def bridge(open_page, tmp_path: Path) -> Bridge:
     return Bridge(await open_page(UPRIGHT), tmp_path)
 
 
-@pytest.fixture
+@page_fixture
 async def player(bridge: Bridge) -> Player:
     """At the first step of a lesson that drags a number."""
     get_own().mkdir(parents=True)
@@ -210,7 +211,7 @@ async def test_lifting_the_finger_from_a_held_button_is_no_further_press(bridge:
     assert list_touched(bridge) == ["1"]
 
 
-@pytest.fixture
+@page_fixture
 async def commit_spot(bridge: Bridge, player: Player, page: Page) -> list[float]:
     """Where a finger has just committed the solution, and “Go on” has appeared. The page's clock stands still."""
     await player.perform(Gesture(await page.get_by_role("slider").get_attribute("data-control"), "5"))
@@ -329,7 +330,7 @@ async def test_a_hash_in_a_sentence_is_not_translated(bridge: Bridge) -> None:
     assert "HASHES TO 0e84." in await page.inner_text(".figure-caption")
 
 
-@pytest.fixture
+@page_fixture
 async def field(bridge: Bridge, page: Page, monkeypatch: pytest.MonkeyPatch) -> Locator:
     """In place of the sample's chart, a field whose text is the caption."""
     build = formula.Subject.build

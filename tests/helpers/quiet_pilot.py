@@ -45,6 +45,8 @@ _GENERATIONS = 5
 _TEXTUALS_PILOT: Any = Pilot
 READING_S = 1.0
 """Time for which the user looks at the screen between two presses."""
+NOTICE_S = 1800.0
+"""Minimum duration of a message, which outlasts a test."""
 
 
 class UserTime:
@@ -258,12 +260,15 @@ async def _go_on(min_sleep: float = 0, max_sleep: float = 0) -> None:
 
 
 def keep_messages(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Keep the program's messages in ``app.notices``: on screen they disappear after five seconds."""
+    """Keep the program's messages in ``app.notices``, and on the screen until the program or the test removes them.
+
+    Otherwise they would disappear after five seconds, so the machine's speed would decide what a test sees.
+    """
     notify = App.notify
 
-    def keep(app: Any, message: str, **options: Any) -> None:
+    def keep(app: Any, message: str, *, timeout: float | None = None, **options: Any) -> None:
         app.notices = (*app.notices, str(message))
-        notify(app, message, **options)
+        notify(app, message, timeout=max(timeout or 0, NOTICE_S), **options)
 
     monkeypatch.setattr(App, "notices", (), raising=False)
     monkeypatch.setattr(App, "notify", keep)

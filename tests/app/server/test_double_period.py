@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import Any
 
 import httpx2
-import pytest_asyncio
 from playwright.async_api import Page, expect
 
 from app.server.classroom.plans import PlanPart, check_plan, read_plan_text
@@ -26,7 +25,7 @@ from tests.app.server.nginx import TRUSTING, Proxy
 from tests.app.server.stage_pages import PATIENT, PROJECTOR, connect, expect_legible, open_projector, press_next
 from tests.app.server.test_class_lifecycle import find_traces
 from tests.browser.waiting import poll
-from tests.conftest import DESKTOP, PHONE
+from tests.conftest import DESKTOP, PHONE, page_fixture
 
 PHONES = ("Ana Ruiz", "Ben Okafor", "Zoë", "Nguyễn Thị Hà", "Maximilian Schneider")
 TRICKSTER = "=1+1<b>Leo</b>"
@@ -218,7 +217,7 @@ class School:
         return {name: units[address] for address, name in names.items()}
 
 
-@pytest_asyncio.fixture
+@page_fixture
 async def school(proxy: Proxy) -> AsyncIterator[School]:
     async with connect(proxy.url, verify=proxy.tls) as client:
         yield School(client)

@@ -6,7 +6,6 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
-import pytest_asyncio
 from playwright.async_api import Page, Route
 
 from app.course.catalogue import iter_lessons
@@ -20,6 +19,7 @@ from tests.app.server.class_driver import Class
 from tests.app.server.lesson_moments import iter_moments
 from tests.app.server.stage_pages import PATIENT, PROJECTOR
 from tests.browser.flaws import FIND_FLAWS
+from tests.conftest import page_fixture
 
 SMALLEST_PX = 20
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
@@ -73,7 +73,7 @@ class Walls:
         return flaws
 
 
-@pytest_asyncio.fixture
+@page_fixture
 async def walls(saves, access, open_page) -> AsyncIterator[Walls]:
     session = Session(build(read_shipped_scenario("class"), 5))
     session.go_live()

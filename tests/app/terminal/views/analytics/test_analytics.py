@@ -4,6 +4,7 @@ import csv
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager
 from itertools import pairwise
+from math import inf
 from typing import Any
 
 import pytest
@@ -30,12 +31,19 @@ VIEWS = ("analytics",)
 Start = Callable[..., AbstractAsyncContextManager[tuple[Any, Pilot[None]]]]
 
 
+def read_to_present(app: Any, view: Any) -> None:
+    """Do the work of the frames that a stopped clock leaves out. A reading that has begun ends at its own moment."""
+    view._readings.read(inf)
+    view._readings.read(inf)
+    assert view._readings.at_us == app.session.now_us
+    app.show()
+
+
 async def open_view(app: Any, pilot: Pilot[None], name: str = "") -> Any:
     """Show the screen, read the whole chain, and select a metric."""
     await pilot.press("7")
     view = app.home.get_view("analytics")
-    view._readings.read(60)
-    app.show()
+    read_to_present(app, view)
     if name:
         view.select(name)
         view.query_one(VirtualTable).focus()
@@ -114,8 +122,7 @@ async def test_shows_censorship_and_a_halt_on_the_smallest_screen(start_still: S
         for node in range(12):
             app.submit(TurnByzantine(node, "censoring"))
         app.play(400)
-        view._readings.read(60)
-        app.show()
+        read_to_present(app, view)
         await app.wait_until(lambda: "left out" in app.get_text() and "% left out" in app.get_text())
         assert "▁▁ ▁▁ ▁▁" in app.get_text()
         assert view.get_curve().label == "service"
@@ -128,8 +135,7 @@ async def test_shows_censorship_and_a_halt_on_the_smallest_screen(start_still: S
         await pilot.press("escape")
         app.submit(Stop(where="all"))
         app.play(100)
-        view._readings.read(60)
-        app.show()
+        read_to_present(app, view)
         await app.wait_until(lambda: "The chain has halted" in app.get_text())
         assert "✕  ✕  ✕" in app.get_text()
 
@@ -221,8 +227,7 @@ async def test_custom_weights_change_the_grades(start_still: Start) -> None:
         area.text = 'BlkCnt = {grade = "long [b]", weight = 1, worst = 0, best = 1}'
         await pilot.press("f2")
         await pilot.pause()
-        view._readings.read(60)
-        app.show()
+        read_to_present(app, view)
         await pilot.pause()
         assert "long [b]" in app.get_text()
         assert view._readings.grades["long [b]"].points == 100
