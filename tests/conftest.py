@@ -28,6 +28,8 @@ from typing import TYPE_CHECKING
 import httpx2
 import pytest
 import pytest_asyncio
+import websockets.asyncio.client
+import websockets.sync.client
 from filelock import FileLock
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
@@ -254,6 +256,19 @@ QUIET = (
     "--no-first-run",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
 )
+
+
+@pytest.fixture(autouse=True, scope="session")
+def patient_clients() -> Iterator[None]:
+    """By default, clients of HTTP and WebSockets give up after 5 to 20 seconds, which a busy machine can exceed."""
+    patience_s = PATIENCE_MS / 1000
+    with pytest.MonkeyPatch.context() as monkeypatch:
+        for phase in ("connect", "read", "write", "pool"):
+            monkeypatch.setattr(f"httpx2._config.DEFAULT_TIMEOUT_CONFIG.{phase}", patience_s)
+        for connect in (websockets.asyncio.client.connect.__init__, websockets.sync.client.connect):
+            for limit in ("open_timeout", "ping_timeout"):
+                monkeypatch.setitem(connect.__kwdefaults__, limit, patience_s)
+        yield
 
 
 def find_program(*names: str) -> str:

@@ -1,6 +1,7 @@
 """The key that lets others join the run on screen, and stops the server."""
 
 import socket
+from functools import partial
 from pathlib import Path
 
 import httpx2
@@ -14,6 +15,7 @@ from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
 from tests.app.conftest import get_text
 from tests.app.server.test_class_lifecycle import find_traces
+from tests.browser.waiting import poll
 from tests.helpers.class_client import get_room
 from tests.helpers.quiet_pilot import in_menu, wait_until
 from tests.helpers.wallet_player import play
@@ -33,13 +35,15 @@ async def test_a_class_is_paused_while_the_terminal_shows_something_else(
         await wait_until(lambda: isinstance(program.screen, Dialog))
         _, _, url, _, _, _, code = program.screen.form.lead.rstrip(".").split()
         await pilot.press("escape")
-        async with httpx2.AsyncClient(base_url=f"{url}/api/v1", timeout=None) as client:
+        async with httpx2.AsyncClient(base_url=f"{url}/api/v1") as client:
             for name in ("Ben", "Ana"):
                 token = (await client.post("/join", json={"code": code, "name": name})).json()
             client.headers["Authorization"] = f"Bearer {token}"
             room = get_room(program)
             program.session.speed = 100
-            await wait_until(lambda: len(room.host.world.tree) > 6)
+            await poll(partial(client.get, "/class/me"), lambda own: float(own.json()["coins"].split()[0]))
+            blocks = len(room.host.world.tree)
+            await wait_until(lambda: len(room.host.world.tree) > blocks + 6)  # so that no fork takes the coins back
             if way == "recording":
                 program.open_run(Source("save", "a-fork"))
                 await wait_until(lambda: program.session.replay)
@@ -109,7 +113,7 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
             await wait_until(lambda: len(program.session.simulation.world.tables.owners) == 13)
         assert "Ana" in [owner.name for owner in program.session.simulation.world.tables.owners.values()]
         await wait_until(lambda: program.is_in_lesson)
-        async with httpx2.AsyncClient(headers=client.headers, timeout=None) as client:
+        async with httpx2.AsyncClient(headers=client.headers) as client:
             (await client.request("DELETE", f"{url}/api/v1/class", json={"id": room.id})).raise_for_status()
         await wait_until(lambda: not program.is_in_lesson)
         await pilot.press(*in_menu("Let others join"), "x")
@@ -129,7 +133,7 @@ async def test_a_class_joins_a_recording_at_its_end_and_the_teacher_hears_of_the
         await player.press(*in_menu("Let others join"))
         await player.see("the captions may not fit")
         room = get_room(player.app)
-        async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1", timeout=None) as client:
+        async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1") as client:
             assert (await client.post("/join", json={"code": room.codes.compute(), "name": "Ana"})).status_code == 201
         assert (room.host.world.node_count, room.host.hold) == (40, "")
 
@@ -145,7 +149,7 @@ async def test_the_serving_terminal_takes_no_students_step_for_its_own(tmp_path,
         await wait_until(lambda: isinstance(program.screen, Dialog))
         await pilot.press("escape")
         room = get_room(program)
-        async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1", timeout=None) as client:
+        async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1") as client:
             for name in ("Ben", "Ana"):
                 (await client.post("/join", json={"code": room.codes.compute(), "name": name})).raise_for_status()
         await pilot.press("i")

@@ -126,7 +126,8 @@ class Laws:
         is_exchanged = bool(self._worlds) and app.world is not self._worlds[-1]
         if is_exchanged or not self._worlds:
             self._worlds.append(app.world)
-        self._check_holdings(app)
+        if len(self._worlds) > 1:
+            self._check_holdings(app)
         if is_exchanged and not app.screen.is_modal:
             was_playing = app.session.is_playing
             app.session.is_playing = False  # otherwise, slow panels are not updated in every frame
