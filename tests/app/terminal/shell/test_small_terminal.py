@@ -149,3 +149,16 @@ async def test_the_terminal_cursor_follows_the_selection(start_still: Any) -> No
         await press("escape ctrl+p m i n e")
         x, y = app.cursor_position
         assert app.get_text().splitlines()[y][:x].endswith("mine")
+
+
+async def test_a_withdrawn_notice_gives_its_row_back(start_still: Any) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        height = app.get_view().size.height
+        app.show_notice("Opening …")
+        await pilot.pause()
+        assert app.get_view().size.height == height - 1
+        app.withdraw(lambda notice: True)
+        await pilot.pause()
+        app.show()
+        await pilot.pause()
+        assert app.get_view().size.height == height

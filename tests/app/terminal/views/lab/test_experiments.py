@@ -59,6 +59,7 @@ async def test_every_experiment_produces_a_chart(start_still: Start, monkeypatch
         await pilot.press("right", "enter")
         app.home.get_view("lab").query_one("Input").value = "40s"
         await pilot.press("c")
+        app.clear_notifications()  # they take the table's last row
         await see("Nakamoto coefficient")
         await pilot.press("escape")
         await see("seconds until a payment is final", "3 protocols compared")
