@@ -69,12 +69,15 @@ def take(terminal: Terminal, offer: str) -> None:
     """Press enter, and wait until the offer is gone. On a busy machine, the guard may ask for the press again."""
     terminal.press(ENTER)
     due_s = time.monotonic() + AGAIN_AFTER_S
+    is_refused = False
 
     def is_taken(shown: str) -> bool:
-        nonlocal due_s
-        if find_offer(shown) == offer and "too fast" in shown and time.monotonic() > due_s:
+        nonlocal due_s, is_refused
+        is_refused = is_refused or "too fast" in shown  # the warning may be gone when the next press is due
+        if find_offer(shown) == offer and is_refused and time.monotonic() > due_s:
             terminal.press(ENTER)
             due_s = time.monotonic() + AGAIN_AFTER_S
+            is_refused = False
         return find_offer(shown) != offer
 
     terminal.wait_until(is_taken, f"{offer!r} stayed")
