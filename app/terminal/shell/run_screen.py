@@ -26,7 +26,7 @@ from app.terminal.shell.program import Program
 from app.terminal.widgets.canvas import LinesWidget
 from app.terminal.widgets.caption_bar import CaptionBar
 from app.terminal.widgets.header import HeaderBar, TabBar
-from app.terminal.widgets.internals import BaseScreen, ToggleButton, get_key_bindings, list_notifications
+from app.terminal.widgets.internals import BaseScreen, ToggleButton, get_key_bindings
 from app.terminal.widgets.invitation_bar import InvitationBar
 from app.terminal.widgets.key_hints import Hint, KeyHints
 from app.terminal.widgets.phase import Phased
@@ -181,8 +181,7 @@ class RunScreen(Phased, BaseScreen):
         """Update everything around the body. ``lesson`` is the lesson's column, ``reminder`` a line in its place."""
         self.show_hints()
         for notices in self.query_children("ToastRack"):
-            # When the last one is over, the rack would keep a row. A withdrawn notice leaves an empty child in it.
-            notices.display = bool(notices.children and list_notifications(self.app))
+            notices.display = bool(notices.children)  # when the last one is over, it would keep a row
         self.query_one(HeaderBar).show(bars.header)
         self.query_one(TransportBar).show(bars.transport)
         self.set_class(self.app.is_presenting, "-presenting")

@@ -35,6 +35,7 @@ from textual.strip import Strip
 from textual.widget import Widget
 from textual.widgets import OptionList
 from textual.widgets._select import SelectCurrent, SelectOverlay
+from textual.widgets._toast import ToastRack
 from textual.widgets._toggle_button import ToggleButton
 
 from app.base.text import SPACE_IN_NUMBER, clean_lines
@@ -218,6 +219,14 @@ class BaseApp(App[None]):
             self.forget_output()
         super()._display(screen, renderable)
         self._sync_available = is_synced
+
+    def _refresh_notifications(self) -> None:
+        """Remove a withdrawn notification with its holder. Textual would leave that, as a blank row."""
+        current = {ToastRack._toast_id(notification) for notification in self._notifications}
+        for screen in self._screen_stack:
+            for rack in screen.query_children(ToastRack):
+                rack.remove_children([holder for holder in rack.children if holder.id not in current])
+        super()._refresh_notifications()
 
     def _handle_exception(self, error: Exception) -> None:
         """Ignore errors of a page or a program that was closed while it was still loading."""

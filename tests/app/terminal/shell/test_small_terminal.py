@@ -151,6 +151,16 @@ async def test_the_terminal_cursor_follows_the_selection(start_still: Any) -> No
         assert app.get_text().splitlines()[y][:x].endswith("mine")
 
 
+async def test_a_notice_takes_the_row_of_the_one_that_it_replaces(start_still: Any) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        height = app.get_view().size.height
+        for text in ("Opening …", "It is open."):
+            app.show_notice(text)
+            await pilot.pause()
+        assert "It is open." in app.get_text()
+        assert app.get_view().size.height == height - 1
+
+
 async def test_a_withdrawn_notice_gives_its_row_back(start_still: Any) -> None:
     async with start_still((80, 24)) as (app, pilot):
         height = app.get_view().size.height
