@@ -8,13 +8,16 @@ from contextlib import suppress
 from app.cli.failures import describe_outside_failure
 from app.cli.streams import finish_streams, prepare_streams
 
+NEW_OBJECTS = 50_000
+"""Objects after which Python looks for garbage. By default, it would do so all the time while a command is imported."""
+
 
 def main() -> None:
     """Run the command line and exit with its code."""
     prepare_streams()
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # no need for numpy's thread pool
     _set_limits()
-    gc.disable()  # nothing of what is imported is garbage
+    gc.set_threshold(NEW_OBJECTS)
     try:
         from app.cli.root import cli
     except Exception as error:
@@ -22,7 +25,6 @@ def main() -> None:
         if text is None or "--debug" in sys.argv:
             raise
         sys.exit(f"chainroom: {text}")
-    gc.enable()
     try:
         cli.main(prog_name="chainroom")
     finally:
