@@ -57,7 +57,10 @@ async def visit(page: Page, url: str) -> str:
 
 
 async def install(page: Page, host: Host) -> bool:
-    """Return whether the host's service worker has taken over."""
+    """Return whether the host's service worker has taken over.
+
+    No page may be loading meanwhile: its requests can make the new worker wait for the old one, for up to five minutes.
+    """
     async with wait_for("the service worker"):
         return await page.evaluate(INSTALL, host.url)
 
@@ -116,16 +119,22 @@ async def test_pages_work_offline_on_a_host_that_drops_their_suffix(host: Host, 
         assert await visit(desktop, host.url + name) == version
 
 
+async def test_visits_alone_lead_to_the_new_version(host: Host, desktop: Page) -> None:
+    await desktop.add_init_script(WITHOUT_PYTHON)
+    await visit(desktop, host.url)
+    assert await install(desktop, host)
+    publish(host)
+    await poll(lambda: visit(desktop, host.url), lambda version: version == NEW)
+
+
 async def test_an_open_window_keeps_the_files_of_its_version(host: Host, desktop: Page) -> None:
     await desktop.context.add_init_script(WITHOUT_PYTHON)
     old = await visit(desktop, host.url)
     assert await install(desktop, host)
     publish(host)
+    assert await install(desktop, host)
     other = await desktop.context.new_page()
-    async with wait_for("a visit to get the new version"):
-        while await visit(other, host.url) != NEW:
-            pass
-    assert await install(other, host)
+    assert await visit(other, host.url) == NEW
     await desktop.context.service_workers[-1].evaluate("folder => onReport({ folder, urls: [] })", f"{host.url}{NEW}/")
     assert await desktop.evaluate(READ_START, f"{old}/worker/worker.js") == "//"
 
