@@ -9,6 +9,7 @@ import asyncio
 import gc
 import inspect
 import os
+import pickle
 import re
 import shutil
 import subprocess
@@ -66,6 +67,8 @@ if not IS_FULL:  # Hypothesis would read all imported source for numbers and tex
 
 TIERS = ("e2e", "ui", "statistics", "numba", "quick")
 """Each test is in one of these, described in pyproject.toml. They start in this order, the longest first."""
+MANY_CASES = 50
+"""A file with so many slow cases starts early in its tier. At the end, the other workers would wait for it."""
 E2E_FIXTURES = {"serve", "start_node", "open_page", "run_node", "site", "site_zip", "solidity_cache"}
 E2E_MODULES = {"pexpect", "distributed"}
 SLOW_TESTS = set(Path(__file__).with_name("slow_tests.txt").read_text(encoding="utf-8").splitlines())
@@ -131,7 +134,8 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
             test.add_marker(tiers[-1])
             if "chromium" in test.fixturenames:
                 test.add_marker(pytest.mark.asyncio(loop_scope="module"), append=False)
-        file_order[path] = (min(map(TIERS.index, tiers)), draw())
+        is_short = tiers.count("statistics") < MANY_CASES
+        file_order[path] = (min(map(TIERS.index, tiers)), is_short, draw())
     items.sort(key=lambda test: (*file_order[test.path], draw()))
 
 
@@ -201,10 +205,17 @@ def pytest_sessionfinish() -> None:
 
 @pytest.fixture(autouse=True, scope="session")
 def repeated_work() -> Iterator[None]:
-    """Many tests run the same scenario with the same seed, so they sign the same texts and look for the same nonces."""
+    """Many tests read the same files and run the same seeds, so they need the same keys, signatures and nonces."""
+    parse_toml = tomllib.loads
+
+    @lru_cache(1 << 10)
+    def pickle_toml(text: str) -> bytes:  # each caller may change its own table
+        return pickle.dumps(parse_toml(text))
+
     with pytest.MonkeyPatch.context() as monkeypatch:
-        for module, name in (signatures, "crypto_sign"), (mining, "grind"):
+        for module, name in (signatures, "crypto_sign"), (signatures, "crypto_sign_seed_keypair"), (mining, "grind"):
             monkeypatch.setattr(module, name, lru_cache(1 << 17)(getattr(module, name)))
+        monkeypatch.setattr(tomllib, "loads", lambda text: pickle.loads(pickle_toml(text)))
         yield
 
 
@@ -256,6 +267,11 @@ QUIET = (
     "--no-first-run",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
 )
+QUICK_COMPILER = (
+    "--js-flags=--no-wasm-inlining --no-wasm-loop-peeling --no-wasm-loop-unrolling"
+    " --wasm-lazy-validation --wasm-tiering-budget=100000000"
+)
+"""Each visitor's tab compiles Python anew, and is closed before thorough optimisation pays. Benchmarks go without."""
 
 
 @pytest.fixture(autouse=True, scope="session")
@@ -349,7 +365,7 @@ async def chromium() -> AsyncIterator["Browser"]:
     is_root = hasattr(os, "geteuid") and os.geteuid() == 0
     async with async_playwright() as playwright:
         browser = await playwright.chromium.launch(
-            executable_path=program, args=QUIET, chromium_sandbox=not is_root, timeout=PATIENCE_MS
+            executable_path=program, args=(*QUIET, QUICK_COMPILER), chromium_sandbox=not is_root, timeout=PATIENCE_MS
         )
         yield browser
         async with asyncio.timeout(PATIENCE_MS / 1000):

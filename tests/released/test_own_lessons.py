@@ -14,15 +14,15 @@ EARLY = ("cartel", "double-spend", "eclipse", "selfish-mining", "keys", "your-fi
 SAMPLE = {"2f5a946c": EARLY, "f298316f": EARLY, "991971ae": ("fees", "swap", "sandwich", "loan")}
 """The last three deploy contracts that have since been rewritten."""
 LATER = ("fees", "fingerprints")
-LESSONS = [
-    path
+LESSONS = {
+    path.read_bytes(): path  # a lesson that several releases share is checked once
     for path in sorted(FILES.glob("*/lessons/*.toml"))
     if os.environ.get("CHAINROOM_FULL") or path.stem in SAMPLE.get(path.parents[1].name, LATER)
-]
+}
 
 
 @pytest.mark.statistics
-@pytest.mark.parametrize("path", LESSONS, ids=lambda path: f"{path.parents[1].name}-{path.stem}")
+@pytest.mark.parametrize("path", list(LESSONS.values()), ids=lambda path: f"{path.parents[1].name}-{path.stem}")
 def test_a_copy_of_a_released_lesson_is_valid(path, tmp_path, monkeypatch):
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path / "home"))
     mine = shutil.copy(path, tmp_path / "mine.toml")

@@ -39,6 +39,7 @@ from app.server.host import SessionHost
 from app.server.rpc.transport import METHODS
 from chain.consensus.registry import PROTOCOLS
 from chain.scenario import Scenario, build
+from tests.released.releases import FILES, RELEASES
 
 FILE = Path(__file__).parent / "surface.json"
 SURFACE: dict[str, Any] = json.loads(FILE.read_text(encoding="utf-8"))
@@ -321,11 +322,19 @@ def test_promised_entry_points_exist() -> None:
     assert missing == []
 
 
+def list_calls() -> list[tuple[str, str]]:
+    """Return the releases' command lines. ``check`` is slow and reads only mine.py, so equal checks are made once."""
+    calls = {}
+    for release in RELEASES:
+        protocol = [path.read_bytes() for path in FILES.glob(f"{release}/mine.py")]
+        for line, outcome in SURFACE[f"calls, {release}"].items():
+            inputs = tuple(protocol) if line.startswith("check ") else release
+            calls.setdefault((line, inputs, json.dumps(outcome)), (release, line))
+    return list(calls.values())
+
+
 @pytest.mark.statistics
-@pytest.mark.parametrize(
-    ("release", "line"),
-    [(kind.removeprefix("calls, "), line) for kind in SURFACE if kind.startswith("calls, ") for line in SURFACE[kind]],
-)
+@pytest.mark.parametrize(("release", "line"), list_calls())
 def test_a_command_keeps_its_exit_code_and_json_keys(chainroom: Any, release: str, line: str) -> None:
     exit_code, output = SURFACE[f"calls, {release}"][line]
     result = chainroom(line)

@@ -44,9 +44,11 @@ def write_configuration(folder: Path, outer_port: int, inner_port: int) -> Path:
 @contextmanager
 def run_nginx(folder: Path) -> Iterator[Proxy]:
     nginx = find_program("nginx", "/usr/sbin/nginx")
-    request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost"
-    files = ["-keyout", "school.key", "-out", "school.pem"]
-    subprocess.run([find_program("openssl"), *request.split(), *files], cwd=folder, check=True, capture_output=True)
+    request = "req -x509 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost -out school.pem"
+    key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout school.key"  # quicker handshakes than RSA
+    subprocess.run(
+        [find_program("openssl"), *request.split(), *key.split()], cwd=folder, check=True, capture_output=True
+    )
     with socket.create_server(("127.0.0.1", 0)) as outer, socket.create_server(("127.0.0.1", 0)) as inner:
         outer_port = outer.getsockname()[1]
         inner_port = inner.getsockname()[1]

@@ -10,6 +10,7 @@ import gc
 import os
 import re
 from difflib import unified_diff
+from functools import cache
 from types import FunctionType, ModuleType
 
 import pytest
@@ -75,27 +76,39 @@ def short_work(monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)  # for the files that a key writes
 
 
-def list_held(widget):
-    """Return the worlds, blocks and transactions that a widget refers to, with the attribute that leads to each."""
+@cache
+def find_opener(kind):
+    """Return the function that lists what an object of a kind holds. Of foreign kinds, nothing is listed."""
+    if issubclass(kind, DOMNode | type | ModuleType):
+        return None
+    if issubclass(kind, Session):  # its parent is another run
+        return lambda session: [session.simulation]
+    if issubclass(kind, Simulation):
+        return lambda simulation: [simulation.world]
+    if kind is FunctionType:
+        return lambda function: function.__closure__ or ()
+    is_followed = kind.__module__.partition(".")[0] in ("app", "chain", "builtins", "functools", "collections")
+    return gc.get_referents if is_followed else None
+
+
+def list_held(widgets):
+    """Return the worlds, blocks and transactions that widgets refer to, with the first attribute that leads to each."""
+    attributes = [
+        (f"{type(widget).__name__}.{name}", value) for widget in widgets for name, value in vars(widget).items()
+    ]
     held = []
     seen = set()
-    for name, value in vars(widget).items():
-        waiting = [value]
+    for name, value in attributes:
+        waiting = [] if name in MEANT else [value]
         while waiting:
             thing = waiting.pop()
-            if id(thing) in seen or isinstance(thing, DOMNode | type | ModuleType):
+            if id(thing) in seen:
                 continue
             seen.add(id(thing))
             if isinstance(thing, ENGINE):
                 held.append((name, thing))
-            elif isinstance(thing, Session):  # its parent is another run
-                waiting.append(thing.simulation)
-            elif isinstance(thing, Simulation):
-                waiting.append(thing.world)
-            elif isinstance(thing, FunctionType):
-                waiting += thing.__closure__ or ()
-            elif type(thing).__module__.partition(".")[0] in ("app", "chain", "builtins", "functools", "collections"):
-                waiting += gc.get_referents(thing)
+            elif list_contents := find_opener(type(thing)):
+                waiting += filter(gc.is_tracked, list_contents(thing))  # others hold only texts and numbers
     return held
 
 
@@ -138,14 +151,13 @@ class Laws:
         """Dialogs are left out: those that compare two runs name both."""
         former = [world for world in self._worlds if world is not app.world]
         screens = [screen for screen in app.screen_stack if not screen.is_modal]
+        widgets = [widget for screen in screens for widget in screen.walk_children(Widget, with_self=True)]
         outlived = {
-            f"{type(widget).__name__}.{name}"
-            for screen in screens
-            for widget in screen.walk_children(Widget, with_self=True)
-            for name, thing in list_held(widget)
+            name
+            for name, thing in list_held(widgets)
             if not belongs_to(thing, app.world) and any(belongs_to(thing, world) for world in former)
         }
-        assert not outlived - MEANT, sorted(outlived - MEANT)
+        assert not outlived, sorted(outlived)
 
     async def _compare_with_new_program(self, walker):
         """Compare the page on top, or else the visible view and two others."""

@@ -230,7 +230,8 @@ def test_a_servers_proof_is_verified(esplora, siblings: list[str], is_accepted: 
 @pytest.mark.parametrize(("lock", "checked"), [(b"\x51", range(1, 100)), (b"\xae" * 201, range(1))])
 def test_inputs_beyond_the_budget_are_not_checked(lock: bytes, checked: range, tmp_path: Path) -> None:
     source = Tx(1, 0, [TxIn(OutPoint(b"\1" * 32, 0))], [TxOut(1000, lock)] * 2000)
-    spending = Tx(1, 0, [TxIn(OutPoint(source.id, index)) for index in range(2000)], [TxOut(1000, b"\x51")])
+    source_id = source.id  # each access hashes the transaction
+    spending = Tx(1, 0, [TxIn(OutPoint(source_id, index)) for index in range(2000)], [TxOut(1000, b"\x51")])
     for name, transaction in (("source", source), ("spending", spending)):
         (tmp_path / name).write_bytes(transaction.serialize(include_witness=False))
     checks = read_checks(tmp_path / "spending", "--spent", tmp_path / "source")
