@@ -77,7 +77,7 @@ def short_work(monkeypatch, tmp_path):
 
 
 @cache
-def find_opener(kind):
+def choose_contents_reader(kind):
     """Return the function that lists what an object of a kind holds. Of foreign kinds, nothing is listed."""
     if issubclass(kind, DOMNode | type | ModuleType):
         return None
@@ -107,7 +107,7 @@ def list_held(widgets):
             seen.add(id(thing))
             if isinstance(thing, ENGINE):
                 held.append((name, thing))
-            elif list_contents := find_opener(type(thing)):
+            elif list_contents := choose_contents_reader(type(thing)):
                 waiting += filter(gc.is_tracked, list_contents(thing))  # others hold only texts and numbers
     return held
 
