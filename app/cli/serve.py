@@ -115,7 +115,7 @@ def _announce_class(room: "Classroom", url: str) -> None:
 
 def _print_welcome(request: "ServeRequest", room: "Classroom", url: str) -> None:
     """Print how to reach the server."""
-    from app.server.class_api import PREFIX
+    from app.server.routes.base import PREFIX
     from app.server.rpc.chains import describe_chain
 
     if missing := room.members.explain_missing_keys():

@@ -22,14 +22,15 @@ from uvicorn.protocols.http.auto import AutoHTTPProtocol
 
 from app.base.storage.paths import get_shipped_site, list_site_folders
 from app.server.authentication import BODY_LIMIT_BYTES, DEV_BODY_LIMIT_BYTES, HEALTH, Authenticator, Guard, allow
-from app.server.class_api import PREFIX, build_class_api
+from app.server.class_api import add_routes, build_class_api
 from app.server.classroom.room import Classroom
 from app.server.description import describe
 from app.server.forwarding import LocalForwarding
 from app.server.host import SessionHost
 from app.server.monitor import Monitor
 from app.server.public_url import PublicUrl
-from app.server.routes.analytics import analytics
+from app.server.routes.analytics import analytics, broadcast_while_serving
+from app.server.routes.base import PREFIX
 from app.server.routes.docs import docs
 from app.server.routes.jobs import jobs
 from app.server.routes.joining import joining
@@ -82,14 +83,13 @@ def build_api(
     if public_url is not None:  # redirects would name the server's own address
         about |= {"servers": [{"url": str(public_url)}], "redirect_slashes": False}
     max_body_bytes = DEV_BODY_LIMIT_BYTES if is_dev else BODY_LIMIT_BYTES
-    api = build_class_api(room or Classroom(host, access), access, max_body_size=max_body_bytes, **about)
-    for router in (nodes, blocks, transactions, addresses, contracts, live, jobs, analytics, joining, classes):
-        api.include_router(router, prefix=PREFIX)
+    room = room or Classroom(host, access)
+    api = build_class_api(room, access, max_body_size=max_body_bytes, lifespan=broadcast_while_serving, **about)
+    add_routes(api, nodes, blocks, transactions, addresses, contracts, live, jobs, analytics, joining, classes)
+    add_routes(api, page, docs, rpc)
     api.state.service = service or Service(
         host, access, list_accounts() if is_dev else {}, console=Console(print_line) if print_line else None
     )
-    for router in (page, docs, rpc):
-        api.include_router(router)
 
     @api.get(HEALTH[0], tags=["server"])
     async def is_alive() -> str:

@@ -2,7 +2,7 @@
 
 from typing import Any, Final
 
-from fastapi import FastAPI
+from fastapi import APIRouter, FastAPI
 
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
@@ -18,7 +18,6 @@ from app.server.routes.stage import stage
 from app.server.routes.teacher import teacher
 from app.server.routes.votes import votes
 
-PREFIX: Final = "/api/v1"
 ROUTERS: Final = (participants, votes, mining, run, faults, controls, previews, bait, projector, teacher, stage)
 """Routes are tried in order, and students send most requests."""
 
@@ -29,6 +28,14 @@ def build_class_api(room: Classroom, access: Authenticator, **options: Any) -> F
     api.state.host = room.host
     api.state.access = access
     api.state.classroom = room
-    for router in ROUTERS:
-        api.include_router(router, prefix=PREFIX)
+    add_routes(api, *ROUTERS)
     return api
+
+
+def add_routes(api: FastAPI, *routers: APIRouter) -> None:
+    """Add routes as they are, without their routers' lifespans.
+
+    ``include_router`` would build each one again, while the first request waits.
+    """
+    for router in routers:
+        api.routes.extend(router.routes)

@@ -130,10 +130,8 @@ async def _broadcast_analytics(host: SessionHost) -> None:
 
 
 @asynccontextmanager
-async def _live(api: FastAPI) -> AsyncIterator[None]:
+async def broadcast_while_serving(api: FastAPI) -> AsyncIterator[None]:
+    """Send analytics to the followers of an application, as its lifespan."""
     broadcasting = asyncio.create_task(_broadcast_analytics(api.state.host))
     yield
     broadcasting.cancel()
-
-
-analytics.lifespan_context = _live

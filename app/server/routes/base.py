@@ -27,6 +27,7 @@ Units = Annotated[int, PlainSerializer(str), Field(examples=["2500000000"])]
 """An amount in units. Serialized as a string, since JavaScript's numbers are exact only up to 2⁵³."""
 NodeNumber = Annotated[int, Body(ge=0, lt=2**31, description="The node to submit it to.")]
 
+PREFIX: Final = "/api/v1"
 ERRORS: Final[dict[int | str, dict[str, Any]]] = {"4XX": {"model": Problem}}
 
 
@@ -92,4 +93,5 @@ class _TaggedRoute(APIRoute):
 def build_router(name: str) -> APIRouter:
     """Return the router of a resource, readable with any valid token."""
     readers = [Depends(allow("reader")), Depends(HTTPBearer(auto_error=False))]  # the second adds the scheme to OpenAPI
-    return APIRouter(prefix=f"/{name}", tags=[name], route_class=_TaggedRoute, dependencies=readers, responses=ERRORS)
+    path = f"{PREFIX}/{name}"
+    return APIRouter(prefix=path, tags=[name], route_class=_TaggedRoute, dependencies=readers, responses=ERRORS)

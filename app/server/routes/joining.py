@@ -10,11 +10,11 @@ from app.server.authentication import Authenticator
 from app.server.classroom.controls import Naming
 from app.server.forwarding import has_unnamed_proxy
 from app.server.join_codes import Machine
-from app.server.routes.base import ERRORS
+from app.server.routes.base import ERRORS, PREFIX
 from app.server.routes.classroom import Room, Short
 from chain.wallet.address import decode_address
 
-joining = APIRouter(prefix="/join", tags=["class"], responses=ERRORS)
+joining = APIRouter(prefix=f"{PREFIX}/join", tags=["class"], responses=ERRORS)
 Text = Annotated[str, Body(max_length=120)]
 
 

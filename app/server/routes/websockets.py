@@ -18,7 +18,7 @@ from app.server.authentication import Grant, allow, find_grant
 from app.server.classroom.pace import check_pace
 from app.server.classroom.room import Classroom
 from app.server.classroom.stage import check_control
-from app.server.routes.base import Run
+from app.server.routes.base import PREFIX, Run
 from app.server.routes.classroom import Own, Room
 from app.server.routes.participants import order_block, order_strike
 from app.timeline.slides import hide_notes
@@ -26,7 +26,7 @@ from chain.errors import ChainroomError, CommandRefused
 from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import AnyFault, Command, MineBlock, RequestCoins, SubmitTransaction, TurnByzantine
 
-live = APIRouter()
+live = APIRouter(prefix=PREFIX)
 MAX_FRAMES: Final = 64  # queued per client; then the oldest are dropped
 PATIENCE_S: Final = 10  # without progress before a client is disconnected
 OWN: Final = (SubmitTransaction, RequestCoins, MineBlock, TurnByzantine)
