@@ -22,6 +22,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from functools import lru_cache
 from itertools import count, groupby
+from multiprocessing.process import BaseProcess
 from pathlib import Path
 from random import Random
 from typing import TYPE_CHECKING
@@ -41,6 +42,7 @@ from chain.consensus import mining
 from chain.consensus.registry import PROTOCOLS
 from chain.crypto import signatures
 from tests.helpers import watchdog
+from tests.helpers.forked import fork_command
 
 if TYPE_CHECKING:
     from playwright.async_api import Browser, Page
@@ -299,7 +301,7 @@ def find_program(*names: str) -> str:
 class Served:
     """A running ``chainroom serve``."""
 
-    process: subprocess.Popen[bytes]
+    process: BaseProcess
     output: Path
     """What it prints, errors included."""
     url: str
@@ -327,20 +329,14 @@ def serve(tmp_path: Path) -> Iterator[Serve]:
     with ExitStack() as stack:
 
         def start(*arguments: str, **environment: str) -> Served:
-            command = [sys.executable, "-m", "app", "serve", "--address", "127.0.0.1", "--port", "0", *arguments]
+            command = ("serve", "--address", "127.0.0.1", "--port", "0", *arguments)
             home = tmp_path / "home"
             output = tmp_path / f"serve-{time.monotonic_ns()}.txt"
-            with output.open("wb") as file:
-                process = subprocess.Popen(
-                    command,
-                    env={**os.environ, "CHAINROOM_HOME": str(home), **environment},
-                    stdout=file,
-                    stderr=subprocess.STDOUT,
-                )
-            stack.enter_context(process)
+            process = fork_command(command, {**os.environ, "CHAINROOM_HOME": str(home), **environment}, output)
+            stack.callback(process.join)
             stack.callback(process.kill)
             until_s = time.monotonic() + 300
-            while process.poll() is None and time.monotonic() < until_s:
+            while process.is_alive() and time.monotonic() < until_s:
                 link = re.search(r"(?:Listening on|private\):) (https?://127\.0\.0\.1:\d+)", output.read_text())
                 with suppress(httpx2.TransportError):
                     if link and httpx2.get(link[1], verify=False):

@@ -105,9 +105,9 @@ async def test_thirty_take_a_lesson(serve, open_page, desktop, tmp_path) -> None
 
     paid = "#payments li span:first-child"
     before = {name: await phone.locator(paid).all_text_contents() for name, phone in phones.items()}
-    with measure("the killed server is back for everyone"):
+    with measure("the killed server is back for everyone, without the time for its imports"):
         served.process.kill()
-        served.process.wait()
+        served.process.join()
         await expect(phones["Ana"].locator("#connection")).to_contain_text("reconnects by itself")
         served = serve("--class", "--seed", "5", "--port", served.url.rpartition(":")[2])
         for name, phone in phones.items():

@@ -100,7 +100,7 @@ def test_the_server_runs_the_file_and_names_it_for_next_time(shell: Any, serve: 
     served = serve("classroom", "--protocol", "mine.py")
     assert httpx2.get(served.teacher).status_code == 200
     served.process.terminate()
-    served.process.wait()
+    served.process.join()
     assert "--protocol ./mine.py" in served.output.read_text()
 
 

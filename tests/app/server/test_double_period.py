@@ -379,7 +379,7 @@ async def test_a_class_plays_the_double_period(serve, proxy: Proxy, open_page, s
         if part.lesson == "double-spend":
             await school.vote_all()
             served.process.kill()
-            served.process.wait()
+            served.process.join()
             await expect(teacher.locator("#connection")).to_contain_text("reconnects by itself")
             served = serve("--class", "--log", *proxy.options)
             for page in (teacher, screen, *school.phones.values()):
@@ -399,7 +399,7 @@ async def test_a_class_plays_the_double_period(serve, proxy: Proxy, open_page, s
     for page in (screen, phone):
         await expect(page.locator("main")).to_contain_text("This class has ended")
     served.process.terminate()  # which leaves a snapshot
-    served.process.wait()
+    served.process.join()
     served = serve("--class", "--resume", CLASS_NAME, *proxy.options)
     messages = [memo for *_, memo in school.payments]
     assert {".json", ".bak", ".run"} <= {Path(name).suffix for name in find_traces(tmp_path, *messages)}
@@ -408,5 +408,5 @@ async def test_a_class_plays_the_double_period(serve, proxy: Proxy, open_page, s
     await expect(phone.locator("#join")).to_contain_text("You are not in this class.")
     assert find_traces(tmp_path, *EVERYBODY, *messages) == []
     served.process.terminate()
-    served.process.wait()
+    served.process.join()
     assert find_traces(tmp_path / "home", *EVERYBODY, *messages, CLASS_NAME, "submit-transaction") == []

@@ -1,6 +1,7 @@
 """The class pages in use: phones, the teacher's laptop and the projector."""
 
 import asyncio
+import os
 import re
 import shutil
 import signal
@@ -184,8 +185,9 @@ async def test_a_class_of_five_pays_is_restarted_and_plays_a_war_game(serve, ope
     await teacher.get_by_role("button", name="Ask", exact=True).click()
     await ana.locator("#answers").get_by_role("button", name="Benno").click()
     await expect(screen.locator("#voted")).to_contain_text("1 of 5")
-    served.process.send_signal(signal.SIGINT)
-    assert served.process.wait() == 0
+    os.kill(served.process.pid, signal.SIGINT)
+    served.process.join()
+    assert served.process.exitcode == 0
     await expect(ana.locator("#connection")).to_contain_text("reconnects by itself")
     port = served.url.rpartition(":")[2]
     await expect(teacher.locator("#connection")).to_contain_text(re.compile(f"start it again with .*--port {port} "))

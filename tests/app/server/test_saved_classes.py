@@ -52,7 +52,7 @@ def pay_when_funded(served: Any, name: str, token: str) -> None:
 
 def kill(served: Any) -> None:
     served.process.kill()
-    served.process.wait()
+    served.process.join()
 
 
 def read_arguments(advice: str) -> list[str]:

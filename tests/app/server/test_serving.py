@@ -112,7 +112,7 @@ def test_a_class_is_in_the_same_lesson_after_a_kill(serve) -> None:
                 teacher.put("/class/lesson", json={"name": "forks"}).raise_for_status()
             assert teacher.get("/class").json()["lesson"][0] == "Forks and partitions"
         served.process.kill()
-        served.process.wait()
+        served.process.join()
 
 
 @pytest.mark.needs("limits for other processes")
