@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterator
+from functools import cache
 from mimetypes import guess_type
 from pathlib import Path
 from unittest.mock import patch
@@ -46,6 +47,7 @@ delete Navigator.prototype.serviceWorker;
 """While ``isHeld`` is a pending promise, no action is answered. ``awaited`` is the one that an action waits for."""
 
 
+@cache
 def read_file(name: str) -> str:
     """Return a file of the site, as tools/build_site.py would write it."""
     made = {"story.js": f"export default {json.dumps(STORY)}", "colours.css": build_colours(), "xterm.css": ""}

@@ -15,6 +15,8 @@ from app.base.storage.keystore import Keystore
 from app.cli.root import cli
 from tests.released.releases import FILES, PASSWORD, WORDS
 
+COURSE = ("lessons", "units", "exams")
+"""What a release shipped, rather than wrote. Tests read these where they are."""
 compute_key = cache(argon2id.kdf)
 """Both wallets ask for half a second of work each time they are opened."""
 
@@ -28,7 +30,8 @@ def release() -> str:
 @pytest.fixture
 def files(release: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     folder = tmp_path / "files"
-    shutil.copytree(FILES / release, folder)
+    original = FILES / release
+    shutil.copytree(original, folder, ignore=lambda parent, _: COURSE if Path(parent) == original else ())
     (folder / "password").write_text(PASSWORD, encoding="utf-8")
     (folder / "words").write_text(WORDS, encoding="utf-8")
     for name in ("CHAINROOM_SAVES", "CHAINROOM_WALLET", "NO_COLOR"):
