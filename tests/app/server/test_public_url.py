@@ -135,6 +135,7 @@ async def test_a_class_moves_behind_nginx_and_rejoins_by_itself(serve, open_page
     async with connect(before.url) as api:
         await api.post("/join", json={"code": before.code, "name": "Ben"})
     before.process.kill()
+    before.process.join()
     await phone.get_by_text("Has the class moved").tap()
     own_code = await phone.locator("[open] .code").inner_text()
 
