@@ -346,6 +346,17 @@ async def test_an_outage_is_waited_out_in_another_tab(platform: Platform) -> Non
     assert platform.kept[SCORE] == "1"
 
 
+async def test_an_answer_that_a_hidden_tab_has_lost_arrives_once_it_is_visible(platform: Platform) -> None:
+    tab = await platform.enter()
+    await tab.set_hidden(True)
+    platform.outage = "503"
+    await tab.answer("r1")
+    platform.outage = ""
+    await tab.set_hidden(False)
+    await tab.expect_open("1;r1")
+    assert [platform.kept.get(name) for name in (PROGRESS, SCORE)] == ["1;r1", "1"]
+
+
 @pytest.mark.parametrize("manner", ["waits", "sends beacons"])
 async def test_a_write_counts_only_in_a_visible_tab(platform: Platform, manner) -> None:
     platform.manner = manner
@@ -406,6 +417,17 @@ async def test_what_is_in_doubt_leaves_before_a_reload_asks_for_its_page(platfor
     await tab.page.evaluate("frames[0].dispatchEvent(new Event('beforeunload'))")
     await tab.settle()
     assert platform.kept[SCORE] == "1"
+
+
+async def test_what_is_in_doubt_leaves_with_a_page_that_ends_unannounced(platform: Platform) -> None:
+    """Phones often close a page without ``beforeunload``."""
+    tab = await platform.enter()
+    platform.outage = "503"
+    await tab.answer("r1")
+    platform.outage = ""
+    await tab.page.evaluate("isLeaving = true; frames[0].dispatchEvent(new Event('pagehide'))")
+    await tab.settle()
+    assert [platform.kept.get(name) for name in (PROGRESS, SCORE, "cmi.core.exit")] == ["1;r1", "1", "suspend"]
 
 
 async def test_a_probe_that_fails_after_leaving_changes_nothing(platform: Platform) -> None:

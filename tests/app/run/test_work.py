@@ -2,9 +2,11 @@
 
 import pytest
 
+from app.run.classes.links import join_class
 from app.run.saves.last_run import build_document
+from app.run.tag import TAG
 from app.run.work import contains, continues, name_part
-from tests.helpers.class_records import build_run
+from tests.helpers.class_records import build_record, build_run
 
 
 @pytest.fixture
@@ -36,3 +38,11 @@ def test_a_scenario_stays_the_same_without_a_key_that_has_its_default(document):
 
 def test_a_run_does_not_continue_one_without_digests(document):
     assert not continues(document, document | {"digests": {}})
+
+
+def test_belonging_to_a_class_is_work_that_a_copy_without_the_tag_lacks():
+    session = build_run("Ana")
+    join_class(session, build_record("Ana"))
+    tagged = build_document(session)
+    untagged = tagged | {"highlights": [highlight for highlight in tagged["highlights"] if highlight["kind"] != TAG]}
+    assert (contains(tagged, untagged), contains(untagged, tagged)) == (True, False)
