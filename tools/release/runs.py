@@ -105,5 +105,5 @@ def record_protocol_file(recording: Recording) -> None:
 
 def record_digests(recording: Recording) -> None:
     """Note the digest of each saved run."""
-    names = [path.stem for path in sorted(recording.saves.directory.glob("*.json"))]
+    names = sorted(entry.name for entry in recording.saves.get_own_entries())
     recording.write_json("digests.json", {name: recording.saves.read(name)["digest"] for name in names})
