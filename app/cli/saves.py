@@ -24,6 +24,7 @@ from app.cli.secrets import PasswordSource, password_options
 
 if TYPE_CHECKING:
     from app.base.storage.saves import SaveDocument, SaveEntry
+    from app.run.saves.transfer import Side
     from app.server.classroom.keys import ClassKeys
     from chain.replay import Bookmark
 
@@ -209,42 +210,59 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
         raise click.ClickException(f"No one has joined the run {name}, so it has no keys.")
     secret = password.read(is_new=True)
     target, count = export_class(found, name, target, record, keys=_open_keys(), password=secret, overwrite=force)
-    note(f"The file holds the whole class with its answers, and {plural(count, 'key')} encrypted with your password.")
+    keys = plural(count, "key")
+    note(f"The file holds the whole class {record.title} with its answers, and {keys} encrypted with your password.")
     return target
 
 
 @saves.command("import", short_help="Copy a file into your saved runs.")
 @click.argument("source", type=click.Path(path_type=Path))
 @click.option("--name", help="Name of the save [default: the name of the file]")
+@click.option(
+    "--network",
+    type=click.Choice(["here", "file"]),
+    help="For a class that is already on this computer: whose coins and payments continue. Students and answers are "
+    "always merged. [default: the newer copy's, or here if both have changed]",
+)
 @password_options
 @force_option
 @saves_option
-def import_save(source: Path, name: str | None, password: PasswordSource, force: bool) -> None:
+def import_save(source: Path, name: str | None, network: "Side | None", password: PasswordSource, force: bool) -> None:
     """Copy the file SOURCE into your saved runs. A class with its keys needs the password of its export.
 
     If the file's name is not valid for a save, it gets the nearest one that is free.
     """
     from app.base.storage.saves import CLASS_TABLE, open_save_file, read_save_file
     from app.run.saves import transfer
-    from app.run.saves.saved_classes import name_serve
+    from app.run.saves.saved_classes import name_serve, name_with_saves
     from chain.replay import read
 
     document = read_save_file(source)
     read(document)  # validates the whole run before writing anything
     found = open_saves()
-    if CLASS_TABLE not in open_save_file(source).tables():
-        print_text(f"imported as {transfer.import_save(found, source, name, overwrite=force)}")
-        if record := transfer.import_record(found, document):
-            note(f"To continue the class, run: {name_serve(found, '--class', '--resume', record.id)}")
-        return
-    from app.server.classroom.keys import import_class
+    has_keys = CLASS_TABLE in open_save_file(source).tables()
+    if has_keys:
+        from app.server.classroom.keys import import_class
 
-    name = import_class(found, source, name, _open_keys(), password.read(), overwrite=force)
-    record = transfer.import_record(found, document)
-    which = (name,) if record is None else ("--resume", record.id)
+        name = import_class(found, source, name, _open_keys(), password.read(), overwrite=force)
+    else:
+        name = transfer.import_save(found, source, name, overwrite=force)
     print_text(f"imported as {name}")
-    print_text(f"To continue the class, run: {name_serve(found, '--class', *which)}")
-    print_text("Students join again with their “code to rejoin” from your page.")
+    imported = transfer.import_record(found, document, network)
+    if imported is not None and imported.has_choice:
+        again = ("saves", "import", str(source), "--name", name, "--force", "--network", "file")
+        note(
+            f"Both copies of the class {imported.record.title} have changed. Their students and answers are merged, "
+            "but the coins and payments remain this computer's. To continue with those of the file instead, run: "
+            f"{name_with_saves(found, *again)}"
+        )
+    which = (name,) if imported is None else ("--resume", imported.record.id)
+    advice = f"To continue the class, run: {name_serve(found, '--class', *which)}"
+    if has_keys:
+        print_text(advice)
+        print_text("Students join again with their “code to rejoin” from your page.")
+    elif imported is not None:
+        note(advice)
 
 
 @saves.command("delete", short_help="Delete one of your saved runs.")

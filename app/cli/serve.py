@@ -118,7 +118,7 @@ def _print_welcome(request: "ServeRequest", room: "Classroom", url: str) -> None
     from app.server.routes.base import PREFIX
     from app.server.rpc.chains import describe_chain
 
-    if missing := room.members.explain_missing_keys():
+    if missing := room.members.accounts.explain_missing_keys():
         note(missing)
     room.on_new_class = lambda: _announce_class(room, url)
     if request.is_class:

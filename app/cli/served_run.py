@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 import click
+from msgspec.structs import replace
 
 from app.base.formatting import format_clock, plural
 from app.base.storage.errors import StorageError
@@ -19,7 +20,7 @@ from app.cli.scenario_options import list_short_options
 from app.cli.sources import ignore_protocol, is_scenario, link_source, read_save, read_scenario, refuse_changes
 from app.run.classes.links import find_class
 from app.run.classes.migration import find_class_of, migrate
-from app.run.classes.record import ClassIsOpen, check_is_free, find_record, read_records
+from app.run.classes.record import ClassIsOpen, ClassRecord, check_is_free, find_record, read_records
 from app.run.saves.last_run import find_save, is_requested, link_continued, open_session, save_killed
 from app.run.saves.saved_classes import (
     continue_class,
@@ -33,10 +34,12 @@ from app.run.saves.saved_classes import (
 from app.run.saves.starting import DEFAULT_SCENARIO
 from app.run.saves.states import list_states, read_run
 from app.run.session import Session
+from app.run.tag import NO_LINK
 from app.run.work import holds_work
 from app.server.rpc.chains import build_dev_chain, give_chain_id
 from chain.replay import read
 from chain.scenario import Scenario
+from chain.simulation.commands import TakeNode
 
 Progress = Callable[[int], None]
 _KILLED = "The run of a program that did not end properly"
@@ -197,6 +200,8 @@ def _enter_class(request: ServeRequest, saves: Saves, session: Session, on_progr
     record = find_class(saves, session)
     if record is None:
         return session
+    if request.is_new:
+        return _detach_class(saves, session, record)
     check_is_free(saves, record)
     later = find_later(saves, session, record)
     if later is None:
@@ -208,6 +213,17 @@ def _enter_class(request: ServeRequest, saves: Saves, session: Session, on_progr
     )
     present.is_playing |= not request.is_class
     return present
+
+
+def _detach_class(saves: Saves, session: Session, record: ClassRecord) -> Session:
+    """Make a class's run a copy for a new class. Raises UsageError if that would show it the other's students."""
+    if any(isinstance(entry.command, TakeNode) for entry in session.simulation.log):
+        raise click.UsageError(
+            f"This save contains the students of the class {record.title}. Leave out --new to continue that class, "
+            f"or begin a new one without the save: {name_serve(saves, '--class', '--new')}"
+        )
+    session.tag = replace(session.tag.copy(), class_id="", class_us=None, save=NO_LINK)
+    return session
 
 
 def _report_latest_class(saves: Saves, session: Session) -> None:

@@ -191,6 +191,12 @@ class SessionHost:
             self._tick_session(0)
             await asyncio.sleep(0)
 
+    def check_hold(self, command: Command) -> None:
+        """Raise CommandRefused if a command has to wait because the run is on hold."""
+        is_carried_over = isinstance(command, TakeNode) and self.session.is_live  # seats go with the class
+        if self.hold and not is_carried_over:
+            raise CommandRefused("session/past", ON_HOLD)
+
     async def submit(self, *commands: Command, caption: str = "") -> bytes:
         """Apply commands at one moment, wait until they are on disk, and return the id of the last one's transaction.
 
@@ -204,9 +210,7 @@ class SessionHost:
         for command in commands:
             await self.settle()
             session = self.session
-            is_carried_over = isinstance(command, TakeNode) and session.is_live  # seats go with the class
-            if self.hold and not is_carried_over:
-                raise CommandRefused("session/past", ON_HOLD)
+            self.check_hold(command)
             earlier = session.failure
             try:
                 subject = session.submit(command)

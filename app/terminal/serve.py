@@ -316,7 +316,7 @@ def _start(app: "Program", session: Session) -> None:
     room.url = url
     room.options = ["--port", str(listener.getsockname()[1])]
     invite_class(room)
-    if missing := room.members.explain_missing_keys():
+    if missing := room.members.accounts.explain_missing_keys():
         app.show_notice(missing, "warning")
     if find_payee(host.world, host.now_us):
         app.show_notice("Mining into your wallet ends when the first person joins, so that the podium stays fair.")

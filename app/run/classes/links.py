@@ -24,6 +24,8 @@ def join_class(session: Session, record: ClassRecord) -> None:
 def find_class(saves: Saves, session: Session) -> ClassRecord | None:
     """Return the class of a run, and let the run refer to it, which one of an earlier release doesn't."""
     record = find_record(saves, session.tag.class_id)
+    if record is None and session.tag.class_us is not None:  # its file can't be written in a read-only folder
+        record = next((known for known in migrate(saves, lambda _: None) if known.id == session.tag.class_id), None)
     if record is not None and record.has_begun and not record.has_run(session.tag):
         session.tag.class_id = ""
         record = None
@@ -44,6 +46,7 @@ def link_class(saves: Saves, session: Session, document: SaveDocument) -> None:
         record = find_class_of(records, document)
         if record is not None:
             join_class(session, record)
-            if is_migrated(record, document):
+            stored = find_record(saves, record.id)
+            if stored is not None and is_migrated(stored, document):
                 session.tag.dropped += (name_part(NOTES, notes),)
     find_class(saves, session)

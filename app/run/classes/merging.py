@@ -1,176 +1,173 @@
-"""Makes one record of two states of a class, such as those of an older run and of a later one.
+"""Merges two copies of a class, such as the one on this computer and an imported one.
 
-The later state decides who is in the class, and where it is. The other one adds the questions that are missing. Its
-answers go to the same people, whichever node they have now; those of people who have been removed belong to nobody.
+Students and rounds are united by id, and of two edits to the same thing, the later one wins. Networks can't be united,
+so one copy *leads*: it supplies the network, the lesson, the open question and the place in the plan.
 """
 
 from collections import Counter
-from copy import deepcopy
-from typing import Any
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import count
+from typing import Any, TypeVar
 
-import msgspec
 from msgspec.structs import replace
 
-from app.run.classes.record import ClassRecord
+from app.run.classes.matching import match_migrated
+from app.run.classes.record import COUNTERS, SETTINGS, ClassRecord
+from app.run.classes.rounds import Answer, Round
+from app.run.classes.scoring import sort_rounds
+from app.run.classes.students import Student
+
+K = TypeVar("K")
+V = TypeVar("V", bound=int)
 
 
-class Votes(msgspec.Struct):
-    """What is needed of a saved question (app/server/classroom/questions.py)."""
-
-    ask: str
-    answers: list[str]
-    number: int = 0
-    right: int | None = None
-    expected: int | None = None
-    is_poll: bool | None = None
-    votes: dict[int, int] = {}
-    former_votes: list[int] = []
-    hands: dict[int, int] = {}
-
-    @property
-    def is_anonymous(self) -> bool:
-        """As ``ClassQuestion.is_anonymous``."""
-        has_right_answer = self.expected is not None or self.right not in (None, -1)
-        return not has_right_answer if self.is_poll is None else self.is_poll
-
-    def count(self) -> Counter[int]:
-        """Return the votes from phones for each answer."""
-        return Counter((*self.votes.values(), *self.former_votes))
-
-
-def read_votes(question: dict[str, Any]) -> Votes:
-    """Return the votes of a saved question. Raises ValidationError."""
-    return msgspec.convert(question, Votes, str_keys=True)
+def includes(record: ClassRecord, other: ClassRecord) -> bool:
+    """Return whether a copy includes every change that is recorded in another one."""
+    return all(record.sittings.get(sitting, 0) >= changes for sitting, changes in other.sittings.items())
 
 
 def is_later(record: ClassRecord, other: ClassRecord) -> bool:
-    """Return whether a state of a class has gone on from another one. Without sittings, only the time tells."""
-    return _has_sittings(record, other) and (record.sittings != other.sittings or record.opened_s > other.opened_s)
-
-
-def _has_sittings(record: ClassRecord, other: ClassRecord) -> bool:
-    return all(record.sittings.get(sitting, 0) >= count for sitting, count in other.sittings.items())
+    """Return whether a copy is a later state of another one. The time only breaks ties."""
+    return includes(record, other) and (record.sittings != other.sittings or record.opened_s > other.opened_s)
 
 
 def merge(own: ClassRecord, arriving: ClassRecord) -> ClassRecord:
-    """Return a record with the answers of both. Unless the arriving one is the later, the own one decides.
+    """Return the union of two copies. The arriving one leads only if it is a later state of the own one."""
+    return unite(arriving, own) if is_later(arriving, own) else unite(own, arriving)
 
-    Raises ValidationError, LookupError, TypeError, ValueError or AttributeError if one of them is malformed.
-    """
-    later, other = (arriving, own) if is_later(arriving, own) else (own, arriving)
-    merger = _Merger(later, other)
-    merger.add_questions()
-    merger.add_first_votes()
+
+def unite(leading: ClassRecord, other: ClassRecord) -> ClassRecord:
+    """Return the union of two copies, which continues in the network of the first."""
+    students = _unite_students(leading, other)
+    new_ids = {student.id: student.same_as for student in students if student.same_as}
+    is_ancestor = includes(leading, other)
+
+    def unite_rounds(known: Sequence[Round], arriving: Sequence[Round]) -> tuple[Round, ...]:
+        is_older = is_ancestor and other.opened_s <= leading.opened_s
+        rounds = {asked.id: asked for asked in known}
+        for asked in match_migrated(known, arriving, is_older=is_older, keeps_all=is_ancestor and bool(other.sittings)):
+            rounds[asked.id] = _merge_round(rounds[asked.id], asked) if asked.id in rounds else asked
+        return sort_rounds(asked.reassign(new_ids) for asked in rounds.values())
+
     return replace(
-        merger.record,
-        network=later.network or other.network,
-        beginnings=sorted({*later.beginnings, *other.beginnings}),
-        migrated=sorted({*later.migrated, *other.migrated}),
+        leading,
+        students=students,
+        rounds=unite_rounds(leading.rounds, other.rounds),
+        steps=unite_rounds(leading.steps, other.steps),
+        parts=_merge_parts(leading, other),
+        settings_ms=take_maxima(leading.settings_ms, other.settings_ms),
+        edited_ms=max(leading.edited_ms, other.edited_ms),
+        wallets=None if leading.wallets is None else sorted({*leading.wallets, *(other.wallets or ())}),
+        network=leading.network or other.network,
+        beginnings=sorted({*leading.beginnings, *other.beginnings}),
+        migrated=sorted({*leading.migrated, *other.migrated}),
     )
 
 
-class _Merger:
-    """Adds to a copy of a record what only another one has. People are known by the names that they joined with."""
+def take_maxima(one: Mapping[K, V], other: Mapping[K, V]) -> dict[K, V]:
+    """Return the keys of both mappings, each with the higher value."""
+    return {**one, **{key: max(value, one.get(key, value)) for key, value in other.items()}}
 
-    def __init__(self, record: ClassRecord, other: ClassRecord) -> None:
-        self.record = deepcopy(record)
-        self._other = other
-        self._nodes = {member.first_name: member.node for member in record.members}
-        self._other_people = {member.node: member.first_name for member in other.members}
 
-    def add_questions(self) -> None:
-        unmatched = [*map(read_votes, self.record.questions)]
-        number = max((known.number or 1 for known in unmatched), default=0)
-        for question in sorted(self._other.questions, key=lambda question: read_votes(question).number):
-            votes = read_votes(question)
-            match = next((known for known in unmatched if self._has_votes(known, votes)), None)
-            if match is None:
-                number += 1
-                self._add_question(question, number)
-            else:
-                unmatched.remove(match)
+def _merge_parts(leading: ClassRecord, other: ClassRecord) -> dict[str, dict[str, Any]]:
+    controls = dict(leading.controls)
+    for key, value in other.controls.items():
+        if key in COUNTERS:
+            controls[key] = take_maxima(controls.get(key, {}), value)
+        elif key in SETTINGS and other.settings_ms.get(key, 0) > leading.settings_ms.get(key, 0):
+            controls[key] = value
+    return leading.parts | {"controls": controls} if controls else leading.parts
 
-    def _has_votes(self, known: Votes, other: Votes) -> bool:
-        """Return whether a question is the other one, as it was or as it has gone on."""
-        if (known.ask, known.answers) != (other.ask, other.answers):
-            return False
-        if not known.is_anonymous and self._lacks_stranger(known, other):
-            return False
-        staying = {person: answer for person, answer in self._name(other.votes).items() if self._has_stayed(person)}
-        if other.right is not None:
-            has_counts = known.count() >= other.count() and Counter(known.hands) >= Counter(other.hands)
-            is_same = all(known.votes.get(self._nodes[person]) == answer for person, answer in staying.items())
-            return known.right is not None and has_counts and (is_same or known.is_anonymous)
-        has_voters = known.is_anonymous or all(self._nodes[person] in known.votes for person in staying)
-        has_hands = bool(known.hands or not other.hands)
-        return has_voters and has_hands and known.count().total() >= len(staying) + len(other.former_votes)
 
-    def _lacks_stranger(self, known: Votes, other: Votes) -> bool:
-        """Return whether someone who has joined only the other copy of the class has a vote that isn't kept here."""
-        kept = self.record.parts.get("kept", {}).get("answers", {})
-        absent = (person for person in self._name(other.votes) if person not in self._nodes)
-        strangers = (person for person in absent if not self._has_risen("departures", person))
-        is_lacking = any(str(known.number) not in kept.get(person, {}).get("questions", {}) for person in strangers)
-        return is_lacking and not _has_sittings(self.record, self._other)
+# Rounds ---------------------------------------------------------------------------------------------------------------
 
-    def _add_question(self, question: dict[str, Any], number: int) -> None:
-        other = read_votes(question)
-        waiting = self._list_waiting("questions", str(other.number))
-        votes = self._give_back(waiting | self._name(other.votes), "questions", str(number))
-        added = question | {
-            "number": number,
-            "votes": votes,
-            "former_votes": sorted((other.count() - Counter(votes.values())).elements()),
-            "ends_s": None,
-            "left_s": None,
-            "is_recovered": _has_sittings(self.record, self._other) and self._other.opened_s <= self.record.opened_s,
-        }
-        self.record.closed_questions.append(added)
 
-    def add_first_votes(self) -> None:
-        for step, saved in self._other.parts.get("lesson", {}).get("first_votes", {}).items():
-            first_votes = self.record.parts.setdefault("lesson", {}).setdefault("first_votes", {})
-            if saved is None or first_votes.get(step) is not None:
-                continue
-            is_released = isinstance(saved, list)  # up to 0.5.0, only the nodes that were right were saved
-            vote = {"verdicts": dict.fromkeys(saved, True)} if is_released else saved
-            verdicts = {int(node): verdict for node, verdict in vote["verdicts"].items()}
-            waiting = self._list_waiting("steps", step)
-            given = self._give_back(waiting | self._name(verdicts), "steps", step)
-            first_votes[step] = vote | {"verdicts": given}
+def _merge_round(leading: Round, other: Round) -> Round:
+    revealed, rest = sorted((leading, other), key=lambda copy: (copy.revealed_ms, copy.right is not None), reverse=True)
+    counted = max(leading, other, key=lambda copy: (copy.hands_ms, bool(copy.hands)))
+    merged = replace(revealed, asked_ms=leading.asked_ms, hands=counted.hands, hands_ms=counted.hands_ms)
+    if revealed.is_anonymous != rest.is_anonymous:  # one copy's totals are the other's named answers
+        return merged
+    fuller = max(revealed, rest, key=lambda copy: copy.revision)
+    if merged.is_anonymous:  # adding the totals would count the votes twice that both copies have
+        return replace(merged, unnamed=fuller.unnamed, revision=fuller.revision)
+    answers = (*_iter_valid(revealed, rest), *_iter_valid(rest, revealed))
+    unnamed = _count_still_unnamed(revealed, rest) | _count_still_unnamed(rest, revealed)
+    return replace(merged, answers=(), unnamed=dict(unnamed), revision=fuller.revision).add_answers(answers)
 
-    def _list_waiting(self, kind: str, key: str) -> dict[str, Any]:
-        """Return the answers that the other record keeps for people who had left."""
-        people = self._other.parts.get("kept", {}).get("answers", {})
-        return {person: kept[kind][key] for person, kept in people.items() if key in kept[kind]}
 
-    def _name(self, by_node: dict[int, Any]) -> dict[str, Any]:
-        """Return the other record's answers by person."""
-        return {self._other_people[node]: answer for node, answer in by_node.items() if node in self._other_people}
+def _iter_valid(copy: Round, other: Round) -> Iterator[Answer]:
+    """Yield a copy's answers. A removal drops no vote from a round that the other computer had already closed."""
+    for answer in copy.answers:
+        was_closed = other.right is not None and other.revealed_ms < answer.given_ms
+        if answer.choice is not None or not was_closed or answer.student not in other.list_votes():
+            yield answer
 
-    def _give_back(self, answers: dict[str, Any], kind: str, key: str) -> dict[str, Any]:
-        """Return people's answers by their present nodes. Those of someone who is absent wait for their return."""
-        by_node = {}
-        for person, answer in answers.items():
-            if self._was_removed(person):
-                continue
-            if person in self._nodes:
-                by_node[str(self._nodes[person])] = answer
-            else:
-                kept = self.record.parts.setdefault("kept", {}).setdefault("answers", {})
-                kept.setdefault(person, {"questions": {}, "steps": {}})[kind][key] = answer
-        return by_node
 
-    def _has_stayed(self, person: str) -> bool:
-        return person in self._nodes and not self._has_risen("departures", person)
+def _count_still_unnamed(copy: Round, other: Round) -> Counter[int]:
+    """Return a copy's votes without a student, less those whose student the other copy knows."""
+    named = copy.list_votes()
+    found = (answer.choice for answer in other.answers if answer.student not in named and not answer.given_ms)
+    return Counter(copy.unnamed) - Counter(choice for choice in found if choice is not None)
 
-    def _was_removed(self, person: str) -> bool:
-        """Leaving is a departure too, but only a removal withdraws the personal code. 0.4.0 had no such codes."""
-        names = {person, *(member.name for member in self._other.members if member.first_name == person)}
-        has_codes = "own_code_changes" in self.record.parts.get("controls", {})
-        is_withdrawn = any(self._has_risen("own_code_changes", name) for name in names)
-        return self._has_risen("departures", person) and (is_withdrawn or not has_codes)
 
-    def _has_risen(self, counter: str, name: str) -> bool:
-        now, before = (record.parts.get("controls", {}).get(counter, {}) for record in (self.record, self._other))
-        return bool(now.get(name, 0) > before.get(name, 0))
+# Students -------------------------------------------------------------------------------------------------------------
+
+
+def _unite_students(leading: ClassRecord, other: ClassRecord) -> tuple[Student, ...]:
+    students = {student.id: student for student in leading.students}
+    answered = {answer.student for asked in (*other.rounds, *other.steps) for answer in asked.answers}
+    for student in other.students:
+        if student.id in students:
+            students[student.id] = _merge_student(students[student.id], student)
+        elif student.seated_ms or not includes(leading, other):
+            students[student.id] = student
+        elif student.id in answered:  # early releases forgot the students who were gone
+            students[student.id] = replace(student, node=None)
+    _resolve_replacements(students)
+    seated_first = (students[student.id] for student in (*leading.members, *students.values()))
+    nodes = _assign_nodes(seated_first)
+    return tuple(replace(student, node=nodes.get(student.id)) for student in students.values())
+
+
+def _merge_student(leading: Student, other: Student) -> Student:
+    named = max(leading, other, key=lambda copy: copy.named_ms)
+    seated = max(leading, other, key=lambda copy: copy.seated_ms)
+    account = leading if leading.address else other
+    stays = seated.node is not None and leading.node is not None
+    return replace(
+        account,
+        name=named.name,
+        named_ms=named.named_ms,
+        node=leading.node if stays else seated.node,
+        device=seated.device or other.device,
+        seated_ms=seated.seated_ms,
+        removals=take_maxima(leading.removals, other.removals),
+        same_as=leading.same_as or other.same_as,
+    )
+
+
+def _resolve_replacements(students: dict[str, Student]) -> None:
+    """Let each replaced id lead straight to one that is in use. Two copies may have replaced ids with each other."""
+    for student in [*students.values()]:
+        last = student
+        visited = {student.id}
+        while last.same_as in students and last.same_as not in visited:
+            last = students[last.same_as]
+            visited.add(last.id)
+        students[student.id] = replace(student, same_as=last.id)
+        students[last.id] = replace(last, same_as="")
+
+
+def _assign_nodes(students: Iterable[Student]) -> dict[str, int]:
+    """Return the nodes by student. A run allows each name, account and node only once, so earlier students win."""
+    nodes: dict[str, int] = {}
+    taken: set[str | bytes] = set()
+    for student in students:
+        claims: set[str | bytes] = {student.name.casefold(), student.address}
+        if student.node is not None and student.is_enrolled and taken.isdisjoint(claims):
+            taken |= claims
+            used = set(nodes.values())
+            free = (node for node in count() if node not in used)
+            nodes[student.id] = next(free) if student.node in used else student.node
+    return nodes

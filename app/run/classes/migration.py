@@ -16,26 +16,29 @@ from app.base.formatting import plural
 from app.base.storage.database import Notice
 from app.base.storage.errors import StorageBusy, StorageError
 from app.base.storage.saves import LAST, SaveDocument, Saves
-from app.run.classes.merging import merge, read_votes
+from app.run.classes.merging import merge
 from app.run.classes.poll_voters import PollVoters, Voters
 from app.run.classes.record import (
     ClassRecord,
-    Member,
+    convert_record,
+    find_record,
     get_path,
     hold_class,
     list_record_files,
     read_held_record,
     read_record_file,
     read_records,
+    sort_records,
     write_record,
 )
+from app.run.classes.version_1 import list_members
 from app.run.tag import CLASS_ID, NOTES, is_lesson, read_highlight, read_tag
 from app.run.work import name_part
 from chain.errors import ChainroomError, InvalidReplay
 from chain.replay import check_rules_version, read
-from chain.simulation.commands import CommandEntry, LeaveNode, TakeNode
+from chain.simulation.commands import CommandEntry, TakeNode
 
-_MALFORMED = (msgspec.MsgspecError, LookupError, TypeError, ValueError, AttributeError, RecursionError)
+_MALFORMED = (msgspec.MsgspecError, UnicodeError, RecursionError)
 
 
 class _Carried(NamedTuple):
@@ -98,20 +101,26 @@ def migrate(
 
     Up to 0.2.0, a class had no notes. Such a run gets a record if it is the ``wanted`` one, which needn't be saved, or
     if it is an automatic save and the user ``is_teaching``. A class that another program holds has to wait.
+    A record that can't be written, as in a read-only folder, is returned all the same.
     """
     records = read_records(saves)
     known = {notes for record in records for notes in record.migrated}
     found = [*_iter_saved(saves, on_notice, wanted, is_teaching=is_teaching), *_iter_copies(saves, on_notice)]
     new = [carried for carried in found if not known.issuperset(carried.record.migrated)]
     earliest_s = min((record.opened_s for record in records), default=time.time())
+    unwritten = {}
     for class_id, states in _group(records, sorted(new, key=_get_rank, reverse=True)).items():
         earliest_s = min(earliest_s - 1, states[0].record.opened_s or states[0].saved_s or earliest_s)
         try:
             with suppress(StorageBusy), hold_class(saves, class_id):
-                _update_record(saves, class_id, states, earliest_s, on_notice)
+                _update_record(saves, class_id, states, earliest_s)
         except StorageError as error:
             saves.on_notice(f"The class in {states[0].where} can't get its own file: {error}")
-    return read_records(saves) if new else records
+            unwritten[class_id] = _merge_states(find_record(saves, class_id), states, earliest_s)
+    if not new:
+        return records
+    stored = {record.id: record for record in read_records(saves)}
+    return sort_records((stored | unwritten).values())
 
 
 def _get_rank(carried: _Carried) -> tuple[object, ...]:
@@ -146,24 +155,25 @@ def _find_by_people(known: Sequence[ClassRecord], record: ClassRecord) -> ClassR
     return None
 
 
-def _update_record(saves: Saves, class_id: str, states: Sequence[_Carried], opened_s: float, on_notice: Notice) -> None:
-    """Write the record of a class with some states, of which the first is the latest. Raises StorageError."""
-    latest = states[0]
-    record = read_held_record(saves, class_id, saves.on_notice)
-    if record is None:
-        record = replace(latest.record, opened_s=latest.record.opened_s or opened_s)
-        if latest.voters:
-            PollVoters(saves.directory, class_id).store(latest.voters)
-    count = max(len(record.questions), len(latest.record.questions))
+def _merge_states(stored: ClassRecord | None, states: Sequence[_Carried], opened_s: float) -> ClassRecord:
+    """Return the record of a class with some states, of which the first is the latest."""
+    latest = states[0].record
+    record = stored or replace(latest, opened_s=latest.opened_s or opened_s)
     for carried in states:
-        try:
-            record = merge(record, carried.record)
-        except _MALFORMED:
-            on_notice(f"What {carried.where} holds of its class can't be read. The file stays as it is.")
+        record = merge(record, carried.record)
+    return record
+
+
+def _update_record(saves: Saves, class_id: str, states: Sequence[_Carried], opened_s: float) -> None:
+    """Write what ``_merge_states`` returns. Raises StorageError."""
+    stored = read_held_record(saves, class_id, saves.on_notice)
+    latest = states[0]
+    if stored is None and latest.voters:
+        PollVoters(saves.directory, class_id).store(latest.voters)
+    record = _merge_states(stored, states, opened_s)
     write_record(saves, record)
-    if added := len(record.questions) - count:
-        back = plural(added, "question")
-        saves.on_notice(f"The class {record.title} has {back} back that only another of its saves had.")
+    if stored is None and (added := len(record.rounds) - len(latest.record.rounds)):
+        saves.on_notice(f"Recovered {plural(added, 'question')} of the class {record.title} from its older saves.")
 
 
 def _iter_saved(
@@ -190,6 +200,14 @@ def _iter_saved(
                 yield carried._replace(is_class=is_class or bool(read_highlight(document, NOTES)))
 
 
+def read_carried(document: SaveDocument) -> ClassRecord | None:
+    """Return the copy of a class that a readable run holds itself, if it has one that can be read."""
+    with suppress(*_MALFORMED):
+        carried = _read_saved("", document, 0.0)
+        return None if carried is None else carried.record
+    return None
+
+
 def _read_saved(where: str, document: SaveDocument, saved_s: float) -> _Carried | None:
     """Return the class that a save holds itself. Raises one of ``_MALFORMED``."""
     notes = read_highlight(document, NOTES)
@@ -197,22 +215,20 @@ def _read_saved(where: str, document: SaveDocument, saved_s: float) -> _Carried 
     if tag.class_id and not notes:
         return None
     beginning = _read_beginning(document)
-    record = msgspec.json.decode(notes or "{}", type=ClassRecord)
-    if not (record.id or beginning):
+    content = msgspec.json.decode(notes or "{}", type=dict[str, Any])
+    if not (content.get("id") or beginning):
         return None
-    voters = None
-    if not record.network and not record.lesson:  # an export has the whole record
-        voters = _list_voters(record.question)
-        record = replace(
-            record,
-            question=record.question and _hide_voters(record.question),
-            closed_questions=[*map(_hide_voters, record.closed_questions)],
-            members=_list_members(read(document).commands),
-            network="" if is_lesson(document) else tag.id,
-            lesson=tag.id if is_lesson(document) else "",
-            beginnings=[beginning] if beginning else [],
-        )
-    merge(record, record)  # raises now, before a malformed state can become the record that others are added to
+    is_whole = content.get("id") and (content.get("network") or content.get("lesson"))  # as in an export
+    if not is_whole:
+        content |= {
+            "members": list_members(read(document).commands),
+            "network": "" if is_lesson(document) else tag.id,
+            "lesson": tag.id if is_lesson(document) else "",
+            "beginnings": [beginning] if beginning else [],
+        }
+    record = convert_record(content)
+    voters = _list_voters(record)
+    record = replace(record, rounds=tuple(asked.hide_voters() for asked in record.rounds))
     if record.id and not CLASS_ID.fullmatch(record.id):  # it names a file
         record = replace(record, id=name_part("id", record.id)[:8])
     record = replace(record, migrated=[*record.migrated, _name_notes(document, beginning)])
@@ -234,28 +250,6 @@ def _iter_copies(saves: Saves, on_notice: Notice) -> Iterator[_Carried]:
             yield _Carried(record, str(path), record.opened_s, (record.opened_s, False, 0))
 
 
-def _list_members(commands: Iterable[CommandEntry]) -> list[Member]:
-    first_names: dict[bytes, str] = {}
-    members: dict[int, Member] = {}
-    for entry in commands:
-        match entry.command:
-            case TakeNode(node=node, name=name, address=address):
-                members[node] = Member(node, name, first_names.setdefault(address, name), address)
-            case LeaveNode(node=node):
-                members.pop(node, None)
-    return [*members.values()]
-
-
-def _list_voters(question: dict[str, Any] | None) -> Voters:
-    votes = None if question is None else read_votes(question)
-    if votes is None or not (votes.is_anonymous and votes.votes and votes.right is None):
-        return {}
-    return {votes.number or 1: sorted(votes.votes)}
-
-
-def _hide_voters(question: dict[str, Any]) -> dict[str, Any]:
-    """Return a question without who has chosen what, if it is anonymous."""
-    votes = read_votes(question)
-    if not (votes.is_anonymous and votes.votes):
-        return question
-    return question | {"votes": {}, "former_votes": sorted(votes.count().elements()), "voter_count": len(votes.votes)}
+def _list_voters(record: ClassRecord) -> Voters:
+    polls = (asked for asked in record.rounds if asked.id == record.question and asked.is_anonymous)
+    return {poll.id: sorted(poll.list_votes()) for poll in polls if poll.answers and poll.right is None}

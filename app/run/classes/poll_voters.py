@@ -1,9 +1,10 @@
 """Who has voted in the poll that is open, so that nobody votes twice after a restart.
 
 This can't be in the class's record: compared with its backup, that would show a voter together with their vote. So it
-is a file of its own, which is overwritten, and removed when the poll closes. It has only the numbers of nodes.
+is a file of its own, which is overwritten, and removed when the poll closes. It has only the ids of students.
 """
 
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
@@ -13,8 +14,8 @@ import msgspec
 from app.base.storage.atomic import read_whole, write_whole
 from app.base.storage.errors import StorageError
 
-Voters = dict[int, list[int]]
-"""Sorted nodes, by the number of the question."""
+Voters = Mapping[str, Sequence[str | int]]
+"""Sorted ids of students, by the id of the round. Up to 0.8.0, it had nodes, by the number of the question."""
 MAX_BYTES: Final = 1024 * 1024
 
 

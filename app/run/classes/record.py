@@ -3,11 +3,13 @@
 A program holds the class for as long as it may write the record. app/server/classroom gives the parts their meaning.
 """
 
+from collections.abc import Iterable
 from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from typing import Any, Final
 
 import msgspec
+from msgspec.structs import replace
 
 from app.base.storage.atomic import make_directory
 from app.base.storage.database import (
@@ -21,28 +23,27 @@ from app.base.storage.database import (
 )
 from app.base.storage.errors import DamagedFile, StorageBusy, StorageError
 from app.base.storage.saves import RECORD_NAME, SUFFIX, Saves
+from app.run.classes.rounds import Round
+from app.run.classes.scoring import sort_rounds
+from app.run.classes.students import Student
+from app.run.classes.version_1 import convert_class, is_version_1
 from app.run.destroying import replace_record
 from app.run.tag import CLASS_ID, RunTag
 
-RECORD: Final = FileKind("class", format=1, is_checked=True, begins_anew=True)
+RECORD: Final = FileKind("class", format=2, is_checked=True, begins_anew=True)
 _HOLD_WAIT_S: Final = 0.3  # others hold a class for a moment, to see if it is free
 _AS_NEW: Final = {"naming": "typed", "has_messages": True, "scene": "lobby"}
 """The values in the parts of a new class. All others are empty, zero or false."""
 _DISPOSABLE: Final = ("has_own_tokens",)
-
-
-class Member(msgspec.Struct, frozen=True):
-    """Someone who has a seat in the class."""
-
-    node: int
-    name: str
-    first_name: str
-    """The name that they joined with. It stays theirs, and their key derives from it."""
-    address: bytes
+SETTINGS: Final = ("name", "is_ended", "naming", "class_list", "is_locked", "has_messages", "code_changes")
+"""The keys of the part ``controls`` that the teacher edits. Merging takes the later value of each."""
+COUNTERS: Final = ("departures", "own_code_changes")
+"""The keys of that part that revoke tokens and codes. Merging takes the higher counts."""
+_MAX_OPENED_S: Final = 2**34  # the year 2514; not every system can show much later dates
 
 
 class ClassRecord(msgspec.Struct, frozen=True):
-    """A class. Releases up to 0.7.0 kept the fields up to ``parts`` in each of its runs, as their notes."""
+    """A class. An export carries it as the notes of a run."""
 
     id: str = ""
     opened_s: float = 0.0
@@ -50,15 +51,23 @@ class ClassRecord(msgspec.Struct, frozen=True):
     salt: str = ""
     """Makes codes and tickets differ from those of other classes. Empty if the class began in 0.3.0 or before."""
     speed: float | None = None
-    question: dict[str, Any] | None = None
-    closed_questions: list[dict[str, Any]] = []
-    devices: dict[int, str] = {}
+    students: tuple[Student, ...] = ()
+    rounds: tuple[Round, ...] = ()
+    """The rounds of questions, in the order in which they were asked."""
+    steps: tuple[Round, ...] = ()
+    """The rounds of lessons' steps."""
+    question: str = ""
+    """The id of the round that the pages show. 0.8.0 expects a table here, so it refuses what it would misread."""
+    left_s: int | None = None
+    """The time that remains to answer it."""
+    edited_ms: int = 0
+    """The latest timestamp in the record."""
+    settings_ms: dict[str, int] = {}
+    """When each of the ``SETTINGS`` was last edited."""
     wallets: list[str] | None = None
     """The addresses whose keys are in participants' own wallets, in hex. None if that is unknown."""
     parts: dict[str, dict[str, Any]] = {}
     """The models of ``Classroom.keep``, by name."""
-    members: list[Member] = []
-    """Votes are stored by node, so every run that the class enters gives these people these nodes."""
     network: str = ""
     """The id of the class's own run."""
     lesson: str = ""
@@ -66,7 +75,7 @@ class ClassRecord(msgspec.Struct, frozen=True):
     landmarks: dict[str, tuple[int, str]] = {}
     """Where the class has left these runs. Their ids aren't enough: earlier saves and exports have the same."""
     sittings: dict[str, int] = {}
-    """How often the class changed each time that it was open. This tells a later copy from another one."""
+    """A version vector: the number of changes for each time that the class was open, under a random key."""
     beginnings: list[str] = []
     """What the class's runs of earlier releases, which may lack its id, are known by."""
     migrated: list[str] = []
@@ -75,7 +84,7 @@ class ClassRecord(msgspec.Struct, frozen=True):
     @property
     def name(self) -> str:
         """What the teacher calls the class, or an empty string."""
-        return str(self.parts.get("controls", {}).get("name", ""))
+        return str(self.controls.get("name", ""))
 
     @property
     def title(self) -> str:
@@ -83,9 +92,14 @@ class ClassRecord(msgspec.Struct, frozen=True):
         return self.name or self.id
 
     @property
-    def questions(self) -> list[dict[str, Any]]:
-        """All questions that it has been asked."""
-        return [*self.closed_questions, *filter(None, [self.question])]
+    def controls(self) -> dict[str, Any]:
+        """The part with the teacher's settings."""
+        return self.parts.get("controls", {})
+
+    @property
+    def members(self) -> list[Student]:
+        """The students who have a seat."""
+        return [student for student in self.students if student.node is not None]
 
     def has_run(self, tag: RunTag) -> bool:
         """Return whether a run is the class's. One that it has left before anything happened in it is not."""
@@ -94,13 +108,24 @@ class ClassRecord(msgspec.Struct, frozen=True):
     @property
     def has_begun(self) -> bool:
         """Whether it differs from a new class."""
-        return bool(self.members or self.beginnings or self.questions) or _differs_from_new("parts", self.parts)
+        return bool(self.students or self.beginnings or self.rounds) or _differs_from_new("parts", self.parts)
 
 
 def _differs_from_new(key: str, value: object) -> bool:
     if isinstance(value, dict):
         return any(_differs_from_new(inner, value[inner]) for inner in value if inner not in _DISPOSABLE)
     return value != _AS_NEW[key] if key in _AS_NEW else bool(value)
+
+
+def convert_record(content: dict[str, Any]) -> ClassRecord:
+    """Return the record for the content of a file, of any version. Raises ValidationError."""
+    record = msgspec.convert(convert_class(content) if is_version_1(content) else content, ClassRecord, str_keys=True)
+    for asked in (*record.rounds, *record.steps):
+        asked.check()
+    for key in COUNTERS:
+        msgspec.convert(record.controls.get(key, {}), dict[str, int])
+    opened_s = record.opened_s if 0 <= record.opened_s <= _MAX_OPENED_S else 0.0
+    return replace(record, rounds=sort_rounds(record.rounds), opened_s=opened_s)
 
 
 class ClassIsOpen(StorageBusy):
@@ -130,13 +155,15 @@ def check_is_free(saves: Saves, record: ClassRecord) -> None:
             pass
     except StorageBusy:
         raise ClassIsOpen(f"The class {record.title} is open in another chainroom.") from None
+    except StorageError:
+        pass  # the folder is read-only, so no program can write the record
 
 
 def read_record_file(path: Path, on_notice: Notice) -> ClassRecord | None:
     """Return the record in a file or else in its backup; None if there is neither. Raises StorageError."""
     content = get_document(read_database(path, RECORD, on_notice), RECORD.name)
     try:
-        record = None if content is None else msgspec.convert(content, ClassRecord, str_keys=True)
+        record = None if content is None else convert_record(content)
     except msgspec.ValidationError as error:
         raise DamagedFile(f"is not the record of a class: {error}", path) from None
     if record is not None and not CLASS_ID.fullmatch(record.id):
@@ -160,7 +187,12 @@ def list_record_files(saves: Saves) -> list[Path]:
 def read_records(saves: Saves) -> list[ClassRecord]:
     """Return the classes that can be read, beginning with the one that was open last."""
     records = (find_record(saves, class_id) for class_id in {path.name[:8] for path in list_record_files(saves)})
-    return sorted(filter(None, records), key=lambda record: (record.opened_s, record.id), reverse=True)
+    return sort_records(filter(None, records))
+
+
+def sort_records(records: Iterable[ClassRecord]) -> list[ClassRecord]:
+    """Return classes, beginning with the one that was open last."""
+    return sorted(records, key=lambda record: (record.opened_s, record.id), reverse=True)
 
 
 def read_held_record(saves: Saves, class_id: str, on_notice: Notice) -> ClassRecord | None:

@@ -114,9 +114,10 @@ def find_class_files(saves: Saves, class_id: str, runs: Iterable[SaveDocument], 
         is_related = traits.origin in origins or (is_early and traits.is_lesson)
         return is_related and bool(traits.addresses) and traits.addresses <= addresses
 
+    own = {student.address for record in records if record.id == class_id for student in record.students}
     others = {address for traits in files.values() if not belongs(traits) for address in traits.addresses}
-    others.update(member.address for record in records if record.id != class_id for member in record.members)
-    return ClassFiles([path for path, traits in files.items() if belongs(traits)], addresses - others)
+    others.update(student.address for record in records if record.id != class_id for student in record.students)
+    return ClassFiles([path for path, traits in files.items() if belongs(traits)], (addresses | own) - others)
 
 
 def erase_files(saves: Saves, paths: Collection[Path]) -> None:

@@ -386,6 +386,7 @@ def is_requested(document: SaveDocument, wanted: Scenario | SaveDocument, seed: 
         return False
     if wanted.ledger.chain_id == MAINNET:  # none was requested, so each start draws one
         wanted = apply_settings(wanted, [f"ledger.chain_id={scenario.ledger.chain_id}"])
+    wanted = replace(wanted, is_own=scenario.is_own)  # older saves don't record it
     return scenario == wanted and seed in (None, document["seed"])
 
 

@@ -218,9 +218,10 @@ def _describe_since(document: SaveDocument, branch: Branch) -> str:
 
 def _describe_class(record: ClassRecord) -> list[str]:
     """Like the report, this counts only the questions that somebody has answered."""
-    answered = sum(any(map(question.get, ("votes", "former_votes", "hands"))) for question in record.questions)
+    answered = sum(asked.has_votes for asked in record.rounds)
+    students = sum(student.is_enrolled for student in record.students)
     return [
-        plural(len(record.members), "student") if record.members else "no phones",
+        plural(students, "student") if record.students else "no phones",
         plural(answered, "question") if answered else "",
         "in a plan" if record.parts.get("stage", {}).get("text") else "",
         _name_day(datetime.fromtimestamp(record.opened_s).astimezone()),

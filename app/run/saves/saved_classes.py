@@ -34,8 +34,13 @@ _LANDMARK_BYTES: Final = 8
 
 def name_serve(saves: Saves, *words: str) -> str:
     """Return a ``serve`` command that finds these saves from any folder."""
+    return name_with_saves(saves, "serve", *words)
+
+
+def name_with_saves(saves: Saves, *words: str) -> str:
+    """Return any command so that it finds these saves from any folder."""
     folder = () if saves.directory == get_saves(None) else ("--saves", str(saves.directory.absolute()))
-    return name_command("serve", *words, *folder)
+    return name_command(*words, *folder)
 
 
 def find_landmark(run: Simulation) -> tuple[int, str]:
@@ -125,7 +130,8 @@ class ClassRequest(NamedTuple):
             return nodes
         if document["rules_version"] < RULES_VERSION:  # defaults have changed since, so only names can be compared
             return nodes if self.scenario.name == scenario.name else None
-        named = replace(self.scenario, ledger=replace(self.scenario.ledger, chain_id=scenario.ledger.chain_id))
+        ledger = replace(self.scenario.ledger, chain_id=scenario.ledger.chain_id)
+        named = replace(self.scenario, ledger=ledger, is_own=scenario.is_own)  # older saves don't record it
         return max(nodes, named.network.nodes) if _resize(named, scenario) == scenario else None
 
 
@@ -165,7 +171,7 @@ def continue_class(saves: Saves, record: ClassRecord, state: SavedState, on_prog
 
 def seat_class(session: Session, record: ClassRecord, nodes: int = 0) -> Session:
     """Return a run that refers to a class, and has its members' nodes and at least so many: this one, or a copy."""
-    needed = max(nodes, 1 + max((member.node for member in record.members), default=0))
+    needed = max(nodes, 1 + max((student.node or 0 for student in record.students), default=0))
     if needed > session.simulation.world.seat_count:
         session = grow(session, needed)
     join_class(session, record)

@@ -1,10 +1,13 @@
 """Exporting and importing saves. An export can take a class along, as the notes of its run."""
 
+import secrets
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
+from typing import Literal, NamedTuple
 
 import msgspec
+from msgspec.structs import replace
 
 from app.base.storage.database import Tables
 from app.base.storage.errors import StorageError
@@ -18,12 +21,24 @@ from app.base.storage.saves import (
     open_save_file,
     read_save_file,
 )
-from app.run.classes.migration import find_class_of, is_migrated, migrate
-from app.run.classes.record import ClassRecord
+from app.run.classes.merging import includes, is_later, take_maxima, unite
+from app.run.classes.migration import find_class_of, is_migrated, migrate, read_carried
+from app.run.classes.record import ClassRecord, check_is_free, find_record, hold_class, read_held_record, write_record
 from app.run.destroying import Remains, Request, replace_save, write_file, write_save
 from app.run.saves.states import has_later_state, list_states, read_run
 from app.run.tag import NOTES, put_tag, read_highlight, read_tag
 from chain.errors import ChainroomError
+
+Side = Literal["here", "file"]
+"""One of the two copies of a class in an import."""
+
+
+class ImportedClass(NamedTuple):
+    """A class after an import."""
+
+    record: ClassRecord
+    has_choice: bool = False
+    """Whether both copies had changed, and this computer's network continues only because nobody chose."""
 
 
 def find_saved_class(saves: Saves, name: str, *, is_wanted: bool = False) -> ClassRecord | None:
@@ -88,28 +103,34 @@ def separate_last(saves: Saves) -> None:
             replace_save(saves, LAST, put_tag(document, tag.copy()), Remains())
 
 
-def import_record(saves: Saves, document: SaveDocument) -> ClassRecord | None:
-    """Return the class that an imported run has brought, and say if it stays as it was here."""
-    if not (notes := read_highlight(document, NOTES)):
+def import_record(saves: Saves, document: SaveDocument, network: Side | None = None) -> ImportedClass | None:
+    """Merge the class that an imported run has brought. Without ``network``, that of the later copy continues.
+
+    Raises ClassIsOpen and StorageError if the network that was chosen can't be recorded.
+    """
+    if not read_highlight(document, NOTES):
         return None
+    arrived = read_carried(document)
+    here = find_record(saves, arrived.id) if arrived else None
     record = find_class_of(migrate(saves, saves.on_notice), document)
-    if record is None or not record.has_begun:
+    if arrived is None or record is None or not record.has_begun:
         return None
+    if network is not None and here is not None:
+        chosen, other = (here, arrived) if network == "here" else (arrived, here)
+        return ImportedClass(_choose_network(saves, chosen, other))
     if not is_migrated(record, document):
         saves.on_notice(f"The class {record.title} gets the file's answers when it is next opened.")
-    elif difference := _describe_difference(record, msgspec.json.decode(notes, type=ClassRecord)):
-        saves.on_notice(difference)
+    elif here is not None and is_later(here, arrived) and (here.sittings != arrived.sittings or not here.sittings):
+        saves.on_notice(f"This computer has a newer copy of the class {record.title}, so its network continues.")
+    return ImportedClass(record, has_choice=not (includes(record, arrived) or includes(arrived, record)))
+
+
+def _choose_network(saves: Saves, chosen: ClassRecord, other: ClassRecord) -> ClassRecord:
+    """Let a class continue in the network of one copy. The result is later than both, so the choice travels with it."""
+    check_is_free(saves, chosen)
+    with hold_class(saves, chosen.id):
+        record = unite(chosen, read_held_record(saves, chosen.id, saves.on_notice) or other)
+        sittings = take_maxima(chosen.sittings, other.sittings) | {secrets.token_hex(4): 1}
+        record = replace(record, sittings=sittings, opened_s=max(chosen.opened_s, other.opened_s))
+        write_record(saves, record)
     return record
-
-
-def _describe_difference(record: ClassRecord, arrived: ClassRecord) -> str:
-    """Return what a class hasn't taken over from a file. Empty unless it has gone on here."""
-    if record.sittings == arrived.sittings and (record.sittings or arrived.opened_s in (0, record.opened_s)):
-        return ""
-    text = f"The class {record.title} keeps the students, answers and payments that it has here"
-    text += ", and gets any questions that only the file has."
-    here = {member.first_name for member in record.members}
-    if absent := [member.first_name for member in arrived.members if member.first_name not in here]:
-        text += f" Only in the file: {', '.join(absent)}."
-        text += " Unless you have removed them, their answers count once they join."
-    return text

@@ -27,7 +27,7 @@ async def _go_back_in_lesson(room: Classroom, progress: ClassProgress) -> bool:
     guess, _ = find_asked(room, progress.lesson)
     is_asking = find_scene(room) == "question"
     if is_asking and progress.is_done and guess is not None and room.question is not guess:
-        room.questions.reopen(guess.number)
+        room.questions.display(guess.id)
         return True
     is_tried = bool(progress.attempt or progress.setback or progress.objection)
     if is_tried or progress.reached:
@@ -35,7 +35,10 @@ async def _go_back_in_lesson(room: Classroom, progress: ClassProgress) -> bool:
     if is_asking or guess is None:
         return False
     room.host.session.is_playing = False
-    room.questions.reopen(guess.number)
+    round_id = room.questions.reopen(guess)
+    stage = get_stage(room)
+    if stage.questions.get(stage.position) == guess.id:
+        stage.questions[stage.position] = round_id
     return True
 
 

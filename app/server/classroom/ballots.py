@@ -8,7 +8,7 @@ from collections import Counter
 from statistics import median_low
 from typing import Final, Literal, NamedTuple
 
-from pydantic import BaseModel, model_validator
+from pydantic import BaseModel
 
 from app.course.lesson import Step, Values
 from app.server.errors import Refusal
@@ -43,8 +43,10 @@ class StepVote(BaseModel):
     """Counts the votes of the class."""
     step: int = 0
     """The step's number; 0 before a lesson's first vote."""
-    ballots: dict[int, Answer] = {}
-    """By node."""
+    ballots: dict[str, Answer] = {}
+    """By student."""
+    absent: list[str] = []
+    """The students who have voted and then left. Their ballots score, but don't decide what is played."""
     hands: list[tuple[Answer, int]] = []
     candidates: list[Candidate] | None = None
     """None until they are needed; empty if the step is only for trying things out."""
@@ -55,7 +57,8 @@ class StepVote(BaseModel):
 
     def count(self) -> Counter[Answer]:
         """Return the votes for each answer that has any."""
-        return Counter(self.ballots.values()) + Counter(dict(self.hands))
+        deciding = (answer for student, answer in self.ballots.items() if student not in self.absent)
+        return Counter(deciding) + Counter(dict(self.hands))
 
     def list_leaders(self) -> list[Answer]:
         """Return the answers with the most votes."""
@@ -77,30 +80,13 @@ class StepVote(BaseModel):
         counts = self.count()
         if self.ruling is not None or not counts:
             return self.ruling
-        is_lettered = not self.ballots and all(map(self.find_candidate, counts))
+        is_lettered = self.ballots.keys() <= {*self.absent} and all(map(self.find_candidate, counts))
         is_scattered = 3 * max(counts.values()) <= counts.total() and not is_lettered
         if is_scattered and _is_estimate(step):  # or two who drag to the end of the scale would outvote all others
             middle = median_low(int(number) for (number,) in counts.elements())
             return ClassChoice((str(middle),), "middle")
         leaders = self.list_leaders()
         return ClassChoice(leaders[0], "most") if len(leaders) == 1 else None
-
-
-class FirstVote(BaseModel):
-    """How the first vote on a step went. It counts like a question."""
-
-    title: str = ""
-    verdicts: dict[int, bool] = {}
-    """Whether each node's owner was right."""
-    right: int = 0
-    wrong: int = 0
-    """With raised hands, and those who have left."""
-
-    @model_validator(mode="before")
-    @classmethod
-    def _read_released(cls, saved: object) -> object:
-        """Up to 0.5.0, only the nodes that were right were saved."""
-        return {"verdicts": dict.fromkeys(saved, True)} if isinstance(saved, list) else saved
 
 
 def _is_estimate(step: Step) -> bool:

@@ -29,15 +29,6 @@ class SavedClass(BaseModel):
     """Continues it."""
 
 
-class Absentee(BaseModel):
-    """Someone who has left the class or has been banned."""
-
-    name: str
-    first_name: str
-    """The name that they joined with."""
-    device: str = ""
-
-
 class Controls(BaseModel):
     """The saved part of who may join a class, and of what its students may do."""
 
@@ -51,12 +42,9 @@ class Controls(BaseModel):
     has_messages: bool = True
     code_changes: int = 0
     own_code_changes: dict[str, int] = {}
-    """How often the personal code of each name has been withdrawn."""
-    banned: list[Absentee] = []
-    left: list[Absentee] = []
-    """Those who have left by themselves. Their accounts wait for them."""
+    """How often the personal code has been withdrawn, by ``Student.code_name``."""
     departures: dict[str, int] = {}
-    """How often each first name has left or been removed. This ends its tokens for good."""
+    """How often a student has left or been removed, by ``Student.ticket_name``. This revokes their earlier tokens."""
     strikers: dict[str, int] = {}
     """The node that ordered each strike of the war game, by the fault's number and time."""
 

@@ -7,18 +7,23 @@ import secrets
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
+from typing import Final
 
-import msgspec
 from msgspec.structs import replace
 
+from app.base.storage.errors import DamagedFile, NewerFile, StorageBusy, StorageError
+from app.run.classes.edit_clock import EditClock
 from app.run.classes.links import find_class, join_class
 from app.run.classes.migration import name_beginning
-from app.run.classes.record import ClassRecord, get_path, hold_class, read_held_record, write_record
+from app.run.classes.record import SETTINGS, ClassRecord, get_path, hold_class, read_held_record, write_record
 from app.run.saves.saved_classes import find_landmark
 from app.run.session import Session
 from app.server.classroom.members import seat_members
 from app.server.host import SessionHost
 from chain.errors import CommandRefused
+
+_VIEW_KEYS: Final = ("scene", "podium_us", "timetable", "position", "has_begun")
+"""The keys of the part ``stage`` that only say what the projector shows."""
 
 
 class RecordKeeper:
@@ -39,6 +44,7 @@ class RecordKeeper:
         """Whether the class has a file, or gets one even before anything has happened in it."""
         self.record = stored or self._begin()
         """The class when it was last looked at."""
+        self.clock = EditClock(self.record.edited_ms)
         self._counted = self._read_work(self.record)
 
     def follow(self, build: Callable[[ClassRecord], ClassRecord]) -> None:
@@ -47,21 +53,29 @@ class RecordKeeper:
         Loading may fill in defaults and give members their seats. That is no work, so it is counted from here.
         """
         self._build = build
-        self._counted = self._read_work(self._copy_built())
+        self.record = build(self.record)
+        self._counted = self._read_work(self.record)
 
-    def _copy_built(self) -> ClassRecord:
-        """Return the class as it is now, in a copy that a thread can write."""
-        built = msgspec.to_builtins(self._build(self.record), str_keys=True)
-        return msgspec.convert(built, ClassRecord, str_keys=True)
+    def _update(self) -> None:
+        """Take the class as it is now. Nothing in the new record is changed later, so a thread can write it."""
+        built = self._build(self.record)
+        edited = [key for key in SETTINGS if built.controls.get(key) != self.record.controls.get(key)]
+        settings_ms = built.settings_ms | {key: self.clock.tick() for key in edited}
+        self.record = replace(built, settings_ms=settings_ms, edited_ms=self.clock.latest_ms)
 
     def _read(self) -> ClassRecord | None:
         saves = self._host.saves
-        find_class(saves, self._session)
+        known = find_class(saves, self._session)
         class_id = self._session.tag.class_id
         if not (class_id and any(saves.directory.glob(f"{get_path(saves, class_id).name}*"))):
-            return None
-        self._hold(class_id)
-        return read_held_record(saves, class_id, saves.on_notice)
+            return known
+        try:
+            self._hold(class_id)
+            return read_held_record(saves, class_id, saves.on_notice) or known
+        except StorageError as error:
+            if known is None or isinstance(error, StorageBusy | NewerFile | DamagedFile):
+                raise
+            return known  # a read-only folder still gives its reports
 
     def _begin(self) -> ClassRecord:
         """Return a new class. People who have come without their record keep its id, by which it is deleted."""
@@ -111,11 +125,11 @@ class RecordKeeper:
             if not session.is_at_work:
                 return
             try:
-                seat_members(session, self.record.members)
+                seat_members(session, self.record.students)
             except CommandRefused:  # a state that was loaded may have too few nodes; the class stays as it was
                 return
             self.enter(session)
-        self.record = self._copy_built()
+        self._update()
         join_class(self._session, self.record)
         self.is_saved |= self.record.has_begun
         if is_leaving:
@@ -126,9 +140,18 @@ class RecordKeeper:
                 self._pending = self.record
 
     def _read_work(self, record: ClassRecord) -> tuple[ClassRecord, int]:
-        """Return a record without what merely having the class open changes, and the number of its run's commands."""
-        question = record.question and record.question | {"left_s": None}
-        content = replace(record, opened_s=0.0, speed=None, question=question, landmarks={}, sittings={})
+        """Return a record without what merely looking at the class changes, and the number of its run's commands."""
+        stage = {key: value for key, value in record.parts.get("stage", {}).items() if value and key not in _VIEW_KEYS}
+        content = replace(
+            record,
+            parts=record.parts | {"stage": stage},
+            opened_s=0.0,
+            speed=None,
+            question="",
+            left_s=None,
+            landmarks={},
+            sittings={},
+        )
         return content, len(self._session.simulation.log)
 
     def _count_work(self, *, is_leaving: bool) -> None:

@@ -110,7 +110,7 @@ def export_class(
     runs = {part: state.document for part, state in present if state is not None and state.entry.name != name}
     documents = [read_run(saves, name), *runs.values()]
     people = {(owner.name, owner.address) for document in documents for owner in _list_owners(document)}
-    people.update((member.first_name, member.address) for member in record.members)
+    people.update((student.key_name, student.address) for student in record.students)
     texts = sorted({key.hex() for person in people if (key := keys.find(*person)) is not None})
     vault = encryption.close_box(Secret(json.dumps(texts)), NO_PASSPHRASE, password, encryption.MODERATE)
     more = {CLASS_TABLE: {"1": {"keys": vault, **runs}}}

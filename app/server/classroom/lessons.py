@@ -14,9 +14,8 @@ from app.course.runs import get_lesson_name
 from app.course.wording import PHONE, list_commands
 from app.run.actions.language import FORMS, describe_contract_action, parse_timed
 from app.run.session import Session
-from app.server.classroom.ballots import FirstVote, StepVote
+from app.server.classroom.ballots import StepVote
 from app.server.classroom.progress import ClassProgress
-from app.server.classroom.questions import ClassQuestion
 from app.server.host import SessionHost
 from chain.consensus.mining import HashingRules
 from chain.errors import ChainroomError
@@ -65,8 +64,6 @@ class LessonNotes(BaseModel):
     vote: StepVote = StepVote()
     has_hands: bool = False
     """Whether the teacher has asked for shows of hands beside the phones."""
-    first_votes: dict[str, FirstVote | None] = {}
-    """By lesson and step; None if it was not judged."""
     left_votes: dict[int, StepVote] = Field(default={}, exclude=True)
     """The last vote on each step that the class has left, by the step's number."""
 
@@ -85,21 +82,16 @@ class LessonNotes(BaseModel):
         self.left_votes = {}
         self.vote = StepVote(number=self.vote.number)
 
-    def list_judged(self) -> dict[str, FirstVote]:
-        """Return the first votes that count."""
-        return {name: vote for name, vote in self.first_votes.items() if vote is not None}
-
-    def forget(self, node: int) -> dict[str, bool]:
-        """Drop the ballots of a participant who has left, and return their verdicts."""
+    def drop_ballots(self, student: str) -> None:
+        """Drop the ballots of a student who is removed. Those of closed votes have already been scored."""
         for vote in (self.vote, *self.left_votes.values()):
-            vote.ballots.pop(node, None)
-        return {name: first.verdicts.pop(node) for name, first in self.list_judged().items() if node in first.verdicts}
+            vote.ballots.pop(student, None)
 
-    def restore(self, node: int, verdicts: dict[str, bool]) -> None:
-        """Give a participant who is back what ``forget`` has returned."""
-        for name, first in self.list_judged().items():
-            if name in verdicts:
-                first.verdicts[node] = verdicts[name]
+    def reassign(self, old_id: str, new_id: str) -> None:
+        """Give a student's ballots to another id."""
+        for vote in (self.vote, *self.left_votes.values()):
+            if old_id in vote.ballots:
+                vote.ballots.setdefault(new_id, vote.ballots.pop(old_id))
 
 
 class LeftLesson(NamedTuple):
@@ -108,7 +100,8 @@ class LeftLesson(NamedTuple):
     position: int
     session: Session
     is_playing: bool
-    question: ClassQuestion | None
+    round_id: str
+    """Of the question that was on the pages, if any."""
 
 
 class LessonFollower:

@@ -5,10 +5,11 @@ from contextlib import suppress
 
 from app.base.storage.database import get_lock_path
 from app.base.storage.errors import StorageError
+from app.base.storage.saves import Saves
 from app.run.classes.migration import migrate
 from app.run.classes.record import get_hold_path
 from app.run.destroying import Request, erase_file
-from app.run.saves.class_files import erase_files, find_class_files
+from app.run.saves.class_files import ClassFiles, erase_files, find_class_files
 from app.run.saves.last_run import build_document
 from app.run.saves.saved_classes import name_serve
 from app.run.session import Session
@@ -20,7 +21,7 @@ from chain.errors import ChainroomError
 
 def invite_class(room: Classroom, *, is_resumed: bool = False) -> None:
     """Give a new class its own teacher's link, and make a class the latest, even if the clock was once ahead."""
-    if not (is_resumed or room.members.get_first_names()):
+    if not (is_resumed or room.roster.get_key_names()):
         room.controls.has_own_tokens = True
     saves = room.host.saves
     others = [record for record in migrate(saves, lambda _: None) if record.id != room.id]
@@ -52,6 +53,27 @@ async def begin_class(room: Classroom, name: str) -> None:
     await room.host.store()
 
 
+async def _list_runs(room: Classroom) -> list[Session]:
+    """Return the runs by which the files of a class are recognised."""
+    known = [room.host.session]
+    if room.members.is_early:
+        with suppress(ChainroomError):
+            known.append(await load_own_run(room))
+    return known
+
+
+def _find_files(room: Classroom, runs: list[Session]) -> ClassFiles:
+    documents = filter(None, map(build_document, runs))
+    return find_class_files(room.host.saves, room.id, documents, is_early=room.members.is_early)
+
+
+async def list_named_saves(room: Classroom) -> list[str]:
+    """Return the named saves that ``delete_class`` would delete. Raises StorageError."""
+    paths = set(_find_files(room, await _list_runs(room)).paths)
+    entries = (entry for folder in {path.parent for path in paths} for entry in Saves(folder).get_own_entries())
+    return sorted(entry.name for entry in entries if entry.path in paths and not entry.is_automatic)
+
+
 async def delete_class(room: Classroom) -> None:
     """Delete all that this computer has of the class, and replace it with a new one.
 
@@ -59,16 +81,12 @@ async def delete_class(room: Classroom) -> None:
     """
     host = room.host
     session = await asyncio.to_thread(build_network, host.world.seat_count)
-    known = [host.session]
-    if room.members.is_early:
-        with suppress(ChainroomError):
-            known.append(await load_own_run(room))
+    known = await _list_runs(room)
     await host.finish_writing()  # no await from here on, or the class could be written again
     host.check_present()
     host.release_journal()
-    runs = filter(None, map(build_document, known))
-    files = find_class_files(host.saves, room.id, runs, is_early=room.members.is_early)
-    room.members.keys.remove(files.addresses)
+    files = _find_files(room, known)
+    room.members.accounts.keys.remove(files.addresses)
     erase_files(host.saves, files.paths)
     room.poll_voters.store({})
     host.session.given_up = Request.DELETE

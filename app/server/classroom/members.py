@@ -1,8 +1,7 @@
-"""The participants of a class, each with a name, a node, a key and coins.
+"""Joining and leaving a class: who may take which seat, with which token and first coins.
 
-Codes and tickets are derived from the server's secret, the class's salt and the participants' names, and the run
-records who owns which node. In a lesson that the class only votes on, most numbers are seats without a node of their
-own (``World.get_used_node``). For keys, see keys.py.
+Codes and tickets are derived from the server's secret, the class's salt and the student. In a lesson that the class
+only votes on, most numbers are seats without a node of their own (``World.get_used_node``).
 """
 
 import hmac
@@ -10,23 +9,25 @@ import re
 from collections import Counter
 from collections.abc import Collection, Sequence
 from contextlib import suppress
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.base.formatting import plural
 from app.run.blocks.heads import get_node_head
 from app.run.blocks.index import get_index
-from app.run.classes.record import ClassRecord, Member
+from app.run.classes.record import ClassRecord
+from app.run.classes.students import Removal, Student
 from app.run.payments.gifts import can_get_gift, get_settled
 from app.run.saves.journal import NotStored
 from app.run.session import Session
 from app.server.authentication import Authenticator, Grant
-from app.server.classroom.controls import Absentee, Controls
+from app.server.classroom.accounts import Accounts
+from app.server.classroom.controls import Controls
 from app.server.classroom.keys import ClassKeys
 from app.server.classroom.lessons import has_staged_blocks
 from app.server.classroom.names import are_confusable, check_name, check_scripts, tidy_name
 from app.server.classroom.naming import WaitingRoom, generate_name
+from app.server.classroom.roster import Roster
 from app.server.host import SessionHost
 from app.server.join_codes import UNKNOWN_MACHINE, JoinCodes, Machine
 from chain.adversary.selfish_mining import Selfish
@@ -35,7 +36,6 @@ from chain.errors import CommandRefused, InvalidTransaction
 from chain.simulation.commands import LeaveNode, RequestCoins, TakeNode, TurnByzantine
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.facts import is_ancestor
-from chain.simulation.signer import Signer
 from chain.simulation.world import World
 from chain.units import COIN, Address, NodeId
 
@@ -49,11 +49,12 @@ _IN_CLASS: Final = "~"
 
 
 class Seat(NamedTuple):
-    """The node and the name with which someone can join."""
+    """The node on which a student can join."""
 
     node: int
-    name: str
+    student: Student
     is_new: bool = False
+    """Whether the student needs to be admitted, as a newcomer or after a removal."""
 
 
 def _find_informed(world: World, node: int) -> int:
@@ -85,26 +86,20 @@ def _is_agreed(world: World, block: BlockRecord) -> bool:
     return all(is_ancestor(world, block, get_node_head(world, node, world.now_us)) for node in online)
 
 
-def _find_absentee(people: list[Absentee], name: str) -> Absentee | None:
-    return next((one for one in people if are_confusable(name, one.name) or are_confusable(name, one.first_name)), None)
-
-
-def seat_members(session: Session, members: Sequence[Member]) -> None:
-    """Give the members of a class their nodes in a run, with coins if they are new there. All others leave it."""
+def seat_members(session: Session, students: Sequence[Student]) -> None:
+    """Give the students of a class their nodes in a run, with coins if they are new there. All others leave it."""
     there = session.simulation.world.tables
-    addresses = {member.node: member.address for member in members}
+    wanted = {one.node: TakeNode(one.node, one.name, one.address) for one in students if one.node is not None}
+    nodes_by_name = {owner.name.casefold(): node for node, owner in wanted.items()}
     for node, owner in there.owners.items():
-        if addresses.get(node) != owner.address:
+        blocks_name = nodes_by_name.get(owner.name.casefold(), node) != node
+        if node not in wanted or wanted[node].address != owner.address or blocks_name:
             session.submit(LeaveNode(node))
-    owners = [TakeNode(member.node, member.name, member.address) for member in members]
-    if all(there.owners.get(owner.node) == owner for owner in owners):
-        return
-    gives_coins = not has_staged_blocks(session.simulation)
-    joined = [TakeNode(member.node, member.first_name, member.address) for member in members]
-    for owner in (*joined, *owners):  # first the names they joined with, so that two never share one
+    missing = [owner for node, owner in wanted.items() if there.owners.get(node) != owner]
+    gives_coins = bool(missing) and not has_staged_blocks(session.simulation)
+    for owner in missing:
         is_new = owner.node not in there.owners
-        if is_new or there.owners[owner.node] != owner:
-            session.submit(owner)
+        session.submit(owner)
         if is_new and gives_coins and not _has_been_here(session, Address(owner.address)):
             _send_gift(session, owner.node, Address(owner.address))
 
@@ -112,61 +107,67 @@ def seat_members(session: Session, members: Sequence[Member]) -> None:
 class Members:
     """The participants in a host's run."""
 
-    def __init__(self, host: SessionHost, access: Authenticator, record: ClassRecord, controls: Controls) -> None:
+    def __init__(
+        self, host: SessionHost, access: Authenticator, record: ClassRecord, controls: Controls, roster: Roster
+    ) -> None:
         self.host = host
         self._controls = controls
         self._access = access
-        self.keys = ClassKeys(access, host.saves.on_notice)
+        self._roster = roster
         self._salt = record.salt
-        self._devices = dict(record.devices)
-        """Identifies the device from which each owner joined. It can join again if the response was lost."""
-        self._names: tuple[object, dict[bytes, str]] = (None, {})
         self._checked_block: BlockRecord | None = None
-        self._wallets = self._guess_wallets() if record.wallets is None else set(record.wallets)
+        self.accounts = Accounts(roster, ClassKeys(access, host.saves.on_notice), record.wallets)
         self.codes = JoinCodes(access, controls, self._salt)
         self.waiting = WaitingRoom()
         self.is_early = not self._salt
         """Whether the class began in a release that gave it no id."""
 
-    def build_notes(self) -> dict[str, Any]:
-        """Return the fields of the class's record that are about the participants."""
-        return {"members": self.list_all(), "devices": self._devices, "wallets": sorted(self._wallets)}
-
-    def list_all(self) -> list[Member]:
-        """Return those who have a seat."""
-        first_names = self.get_first_names()
-        owners = self.host.world.tables.owners.values()
-        return [Member(owner.node, owner.name, first_names[owner.address], owner.address) for owner in owners]
-
     def find_seat(self, code: str, name: str, machine: Machine = UNKNOWN_MACHINE, device: str = "") -> Seat:
-        """Return a participant's own seat, or a free one for a newcomer. Raises CommandRefused and InvalidInput."""
+        """Return a student's own seat, or a free one. Raises CommandRefused and InvalidInput."""
         self._check_open(machine)
-        world = self.host.world
-        name = tidy_name(name, world.setup.rules_version)
+        name = tidy_name(name, self.host.world.setup.rules_version)
         device = self._identify(device)
-        is_generated = self._controls.naming == "generated"
+        student = self._find_by_code(code, name)
+        if student is None:
+            self.codes.check(code, machine)
+            student = self._find_by_device(name, device)
+        if student is None:
+            name = generate_name(self._list_used_names()) if self._controls.naming == "generated" else name
+            self._check_new_name(name)
+            student = Student(self._roster.choose_id(name, device), name, key_name=name)
+        elif student.node is not None:
+            return Seat(student.node, student)
+        elif student.is_enrolled:
+            if any(other.name.casefold() == student.name.casefold() for other in self._roster.select("present")):
+                raise CommandRefused("command/name", f"Another {student.name} is in the class. Ask your teacher.")
+            return Seat(self._find_free_node(), student)
+        self._check_admission(student.name, device)
+        return Seat(self._find_free_node(), student, is_new=True)
 
-        def is_back(known_name: str, known_device: str | None) -> bool:
-            is_same_device = bool(device) and device == known_device
-            return self.codes.fits(code, known_name) or (is_same_device and self.codes.fits(code))
+    def _find_by_code(self, code: str, name: str) -> Student | None:
+        """Return the student whose personal code this is."""
+        needs_name = name and self._controls.naming != "generated"
+        for student in self._roster.select("present", "left"):
+            is_meant = not needs_name or are_confusable(name, student.name) or are_confusable(name, student.key_name)
+            if is_meant and self.codes.fits(code, student.code_name):
+                return student
+        return None
 
-        # Look-alikes that an earlier release has let in may share a device, so the exact name comes first.
-        has_left = any(person.name == name for person in self._controls.left)
-        for owner in sorted(world.tables.owners.values(), key=lambda owner: owner.name != name):
-            is_meant = is_generated or not name or (are_confusable(owner.name, name) and not has_left)
-            if is_meant and is_back(owner.name, self._devices.get(owner.node)):
-                return Seat(int(owner.node), owner.name)
-        for person in sorted(self._controls.left, key=lambda person: person.name != name):
-            is_named = _find_absentee([person], name) is not None
-            if is_named or is_generated or not name:
-                own_device = person.device if is_named else None  # otherwise it is the next student on a shared tablet
-                if is_back(person.name, own_device):
-                    return Seat(self._find_free_node(), person.name)
-        self.codes.check(code, machine)
-        if is_generated:
-            name = generate_name(self._list_used_names())
-        self._check_newcomer(name, device)
-        return Seat(self._find_free_node(), name, is_new=True)
+    def _find_by_device(self, name: str, device: str) -> Student | None:
+        """Return the student who last joined with this name on this device."""
+        users = [one for one in self._roster.select("present", "left", "removed") if device and one.device == device]
+        if named := [student for student in users if are_confusable(name, student.name)]:
+            # Look-alikes that an earlier release has let in may share a device, so the exact name comes first.
+            return max(named, key=lambda student: (student.is_enrolled, student.name == name, student.seated_ms))
+        if name and self._controls.naming != "generated":
+            return None
+        return next((student for student in users if student.node is not None), None)  # the response was lost
+
+    def list_returning(self, device: str) -> list[str]:
+        """Return the names under which absent students can return on a device."""
+        device = self._identify(device)
+        absent = [student for student in self._roster.select("left", "removed") if device and student.device == device]
+        return sorted({student.name for student in absent if student.is_enrolled or not self._find_rival(student.name)})
 
     def offer_names(self, code: str, machine: Machine) -> list[str]:
         """Return the names of the class list that nobody present has. Raises CommandRefused and Refusal."""
@@ -174,8 +175,7 @@ class Members:
         self.codes.check(code, machine)
         if self._controls.naming != "listed":
             return []
-        owners = self.host.world.tables.owners.values()
-        taken = {name for owner in owners for name in (owner.name, self.get_first_names()[owner.address])}
+        taken = {student.name for student in self._roster.select("present")}
         return [name for name in self._controls.class_list if name not in taken]
 
     def _check_open(self, machine: Machine) -> None:
@@ -185,10 +185,7 @@ class Members:
 
     def _list_used_names(self) -> set[str]:
         """Return the names that have an account or a ban."""
-        log = self.host.session.simulation.log
-        joined = {entry.command.name for entry in log if isinstance(entry.command, TakeNode)}
-        absent = {person.name for person in (*self._controls.left, *self._controls.banned)}
-        return joined | absent | self._controls.departures.keys()
+        return {*self._roster.get_key_names().values(), *(student.name for student in self._roster.list_all())}
 
     def _find_free_node(self) -> int:
         world = self.host.world
@@ -207,23 +204,33 @@ class Members:
             raise CommandRefused("command/node", f"All {world.seat_count} nodes are taken. Tell your teacher.")
         return node
 
-    def _check_newcomer(self, name: str, device: str) -> None:
-        """Refuse someone who is not known to have been in the class. Raises CommandRefused and Refusal."""
-        banned = self._controls.banned
-        if _find_absentee(banned, name) or any(device and device == person.device for person in banned):
-            raise CommandRefused("command/ban", "Your teacher has banned this name or device from the class.")
+    def _check_new_name(self, name: str) -> None:
+        """Refuse a name that nobody can join with. Raises CommandRefused and Refusal."""
         is_listed = self._controls.naming == "listed"
         if is_listed and name not in self._controls.class_list:
             raise CommandRefused("command/name", "Choose your name as it is on the class list.")
         check_name(name, self.host.world.setup.rules_version)
-        if taken := self._find_namesake(name, apart=self._controls.class_list if is_listed else ()):
-            verb = "has been in this class" if _find_absentee(self._controls.left, name) else "has already joined"
+        if not (is_listed or self._find_rival(name)):  # “has already joined” is the more helpful message
+            check_scripts(name)
+
+    def _is_banned(self, name: str, device: str) -> bool:
+        banned = self._roster.select("banned")
+        names = [student.name for student in banned]
+        names += [student.key_name for student in banned if student.key_name not in self._controls.class_list]
+        is_device_banned = bool(device) and any(student.device == device for student in banned)
+        return is_device_banned or any(are_confusable(name, other) for other in names)
+
+    def _check_admission(self, name: str, device: str) -> None:
+        """Refuse a newcomer, or someone who was removed, if the class can't take them. Raises CommandRefused."""
+        if self._is_banned(name, device):
+            raise CommandRefused("command/ban", "Your teacher has banned this name or device from the class.")
+        is_listed = self._controls.naming == "listed"
+        if rival := self._find_rival(name, apart=self._controls.class_list if is_listed else ()):
+            verb = "has been in this class" if rival.node is None else "has already joined"
             advice = "If that is you, enter your own code instead. It is on your earlier page, and your teacher has it."
             ending = "" if is_listed else " If not, add a letter to your name."
-            raise CommandRefused("command/name", f"{taken} {verb}. {advice}{ending}")
-        if not is_listed:
-            check_scripts(name)
-        if device and sum(person.device == device for person in self._controls.left) >= NAMES_PER_DEVICE:
+            raise CommandRefused("command/name", f"{rival.name} {verb}. {advice}{ending}")
+        if device and sum(student.device == device for student in self._roster.select("left")) >= NAMES_PER_DEVICE:
             text = f"{NAMES_PER_DEVICE} people have joined on this device. Return as one of them, or use another one."
             raise CommandRefused("command/device", text)
         if self._controls.is_locked and not self.waiting.is_approved(name, device):
@@ -233,36 +240,34 @@ class Members:
         self, code: str, name: str, own: Address | None = None, machine: Machine = UNKNOWN_MACHINE, device: str = ""
     ) -> int:
         """Take the seat that ``find_seat`` returns, with coins if it is new. ``own`` is the participant's address."""
-        await self.host.settle()  # no await from here to TakeNode, or two participants could get the same node
-        node, name, is_new = self.find_seat(code, name, machine, device)
+        await self.host.settle()  # no await from here until all is recorded, or two students could get the same node
+        node, student, is_new = self.find_seat(code, name, machine, device)
         if is_new and self._controls.naming == "approved":
-            self.waiting.admit(name, self._identify(device))
-        world = self.host.world
-        owner = world.tables.owners.get(node)
-        if owner is not None and own == owner.address:
-            self._wallets.add(owner.address.hex())
+            self.waiting.admit(student.name, self._identify(device))
+        if own == student.address:
+            self.accounts.wallets.add(student.address.hex())
+        if student.node is None or self.accounts.lacks_key(student):
+            student = replace(student, address=own) if own else self.accounts.assign(student)
+            self._take_node(student, node)
+            if own:
+                self.accounts.wallets.add(own.hex())
         if device:  # at a new address, a browser is a new device
-            self._devices[node] = self._identify(device)
-        if owner is not None and not self.lacks_key(owner):
-            return node
-        if own:
-            self._wallets.add(own.hex())
-        if owner is not None:  # a new account replaces the one whose key is missing
-            self.host.session.submit(LeaveNode(node))
-        absent = next((person for person in self._controls.left if person.name == name and owner is None), None)
-        address = own or self._find_address(absent.first_name if absent else name)
-        if absent is not None:
-            self._controls.left.remove(absent)
-            if address not in self.get_first_names():  # left before this run began; the key derives from this name
-                self.host.session.submit(TakeNode(node, absent.first_name, address))
-        with suppress(NotStored):  # the journal catches up, and no one must be left without coins or a token
-            await self.host.submit(TakeNode(node, name, address))
-        await self.host.settle()
-        if not (_has_been_here(self.host.session, address) or has_staged_blocks(self.host.session.simulation)):
-            _send_gift(self.host.session, node, address)
-            with suppress(NotStored):
-                await self.host.store()
+            student = replace(student, device=self._identify(device))
+        self._roster.seat(student, node)
+        with suppress(NotStored):  # the journal catches up, and no one must be left without a token
+            await self.host.store()
         return node
+
+    def _take_node(self, student: Student, node: int) -> None:
+        session = self.host.session
+        address = Address(student.address)
+        command = TakeNode(node, student.name, address)
+        self.host.check_hold(command)
+        if student.node is not None:  # a new account replaces the one whose key is missing
+            session.submit(LeaveNode(node))
+        session.submit(command)
+        if not (_has_been_here(session, address) or has_staged_blocks(session.simulation)):
+            _send_gift(session, node, address)
 
     def repeat_lost_gifts(self) -> None:
         """Send the first coins again to those whom they can no longer reach.
@@ -296,7 +301,7 @@ class Members:
 
     def get_ticket(self, node: int) -> str:
         """Return the name in the token of a node's owner. It differs in other classes, and once they have left."""
-        name = self.get_first_names()[self.host.world.tables.owners[node].address]
+        name = self._roster.get(node).ticket_name
         departures = self._controls.departures.get(name, 0)
         purpose = f"ticket{self._salt}/{departures} {name}" if departures else f"ticket{self._salt} {name}"
         return self._add_class(f"{node}-{self._access.derive(purpose).hex()[:16]}")
@@ -323,105 +328,41 @@ class Members:
             return Grant("reader", grant.name)
         return grant
 
-    def get_signer(self, name: str) -> Signer:
-        """Return the signer of a participant without a wallet, by the name they joined with."""
-        return Signer(self.keys.derive(name))
+    def _find_rival(self, name: str, own_id: str = "", apart: Collection[str] = ()) -> Student | None:
+        """Return another student whose name looks like this one.
 
-    def get_owner_signer(self, node: int) -> Signer:
-        """Return the signer of a node's owner."""
-        address = self.host.world.tables.owners[node].address
-        return Signer(self._find_key(address) or self.keys.derive(self.get_first_names()[address]))
-
-    def find_signer(self, address: bytes) -> Signer | None:
-        """Return the signer of a present or former participant, or None if the key is not on this computer."""
-        key = self._find_key(address) if address in self.get_first_names() else None
-        return None if key is None else Signer(key)
-
-    def _find_key(self, address: bytes) -> bytes | None:
-        return self.keys.find(self.get_first_names()[address], address)
-
-    def lacks_key(self, owner: TakeNode) -> bool:
-        """Return whether a participant's key should be on this computer but is not."""
-        return owner.address.hex() not in self._wallets and self._find_key(owner.address) is None
-
-    def explain_missing_keys(self) -> str:
-        """Return whose keys are missing and what follows from it, or an empty string."""
-        names = [owner.name for owner in self.host.world.tables.owners.values() if self.lacks_key(owner)]
-        if not names:
-            return ""
-        return (
-            f"The keys of {plural(len(names), 'person', 'people')} are missing: {', '.join(names)}. The class comes "
-            "from another computer, or server.key has changed. Each gets a new account with new coins on joining again "
-            "with their “code to rejoin” from your page. To keep the old accounts, stop now, and import the class "
-            "from 'saves export --with-keys' or restore server.key."
-        )
-
-    def _guess_wallets(self) -> set[str]:
-        """Return the addresses without a key here, unless none has one: then the keys are more likely lost."""
-        addresses = self.get_first_names()
-        foreign = {address.hex() for address in addresses if self._find_key(address) is None}
-        return foreign if len(foreign) < len(addresses) else set()
-
-    def get_first_names(self) -> dict[bytes, str]:
-        """Return the names that all participants so far joined with, by address.
-
-        Keys and tickets derive from them, so renaming doesn't change them.
+        The names in ``apart`` are different people's: an earlier release may have accepted look-alikes in a class list.
         """
-        run = self.host.session.simulation
-        owners = self.host.world.tables.owners
-        if self._names[0] is not owners:
-            taken = [entry.command for entry in run.log if isinstance(entry.command, TakeNode)]
-            self._names = owners, {owner.address: owner.name for owner in reversed((*taken, *owners.values()))}
-        return self._names[1]
-
-    def _find_address(self, name: str) -> Address:
-        """Return the address of someone who had left the class, if its key is here, or else a new one."""
-        run = self.host.session.simulation
-        present = {owner.address for owner in self.host.world.tables.owners.values()}
-        latest = {entry.command.address: entry.command.name for entry in run.log if isinstance(entry.command, TakeNode)}
-        waiting = {person.first_name for person in self._controls.left} - {name}
-        for address, first in sorted(self.get_first_names().items(), key=lambda item: item[1] != name):
-            is_named = are_confusable(name, first) or are_confusable(name, latest.get(address, first))
-            if is_named and first not in waiting and address not in present and self._find_key(address) is not None:
-                return Address(address)
-        return self.get_signer(name).address
-
-    def _find_namesake(self, name: str, node: int = -1, apart: Collection[str] = ()) -> str:
-        """Return another person's name that looks like this one, or an empty string.
-
-        Names that people joined with count, too, as their keys derive from them. The names in ``apart`` are
-        different people's: an earlier release may have accepted look-alikes in a class list.
-        """
-        others = [owner for owner in self.host.world.tables.owners.values() if owner.node != node]
-        names = [known for owner in others for known in (owner.name, self.get_first_names()[owner.address])]
-        names += [known for person in self._controls.left for known in (person.name, person.first_name)]
-        rivals = (known for known in names if known == name or known not in apart)
-        return next((known for known in rivals if are_confusable(name, known)), "")
+        others = (student for student in self._roster.select("present", "left") if student.id != own_id)
+        rivals = (student for student in others if student.name == name or student.name not in apart)
+        return next((student for student in rivals if are_confusable(name, student.name)), None)
 
     async def rename(self, node: int, name: str) -> None:
-        """Rename a participant. Raises CommandRefused."""
+        """Rename a student, which frees their old name. Raises CommandRefused."""
+        await self.host.settle()
         rules_version = self.host.world.setup.rules_version
         name = tidy_name(name, rules_version)
         check_name(name, rules_version)
-        if taken := self._find_namesake(name, node):
-            raise CommandRefused("command/name", f"Another person is called {taken}, or has joined with this name.")
-        owner = self._get_owner(node)
-        if name != owner.name:
-            self.codes.withdraw(owner.name)
-        await self.host.submit(replace(owner, name=name))
+        student = self._roster.get(node)
+        if rival := self._find_rival(name, student.id):
+            raise CommandRefused("command/name", f"Another person is called {rival.name}.")
+        command = TakeNode(node, name, student.address)
+        self.host.check_hold(command)
+        self.host.session.submit(command)
+        if name != student.name:
+            self.codes.withdraw(student.code_name)
+            self._roster.rename(student, name)
+        await self.host.store()
 
-    def remove(self, node: int) -> Absentee:
-        """Remove a participant, whose node keeps running. The host must have settled. Raises CommandRefused."""
-        owner = self._get_owner(node)
-        first_name = self.get_first_names()[owner.address]
+    def unseat(self, node: int, removal: Removal | None) -> Student:
+        """Take a student off a node, which keeps running. The host must have settled. Raises CommandRefused."""
+        student = self._roster.get(node)
         self.host.session.submit(LeaveNode(node))
+        self._roster.unseat(student, removal)
+        departures = self._controls.departures
+        departures[student.ticket_name] = departures.get(student.ticket_name, 0) + 1
+        if removal is not None:
+            self.codes.withdraw(student.code_name)
         if isinstance(self.host.world.consensus.agents.get(NodeId(node)), Selfish):  # its next owner hasn't chosen this
             self.host.session.submit(TurnByzantine(node, "honest"))
-        self._controls.departures[first_name] = self._controls.departures.get(first_name, 0) + 1
-        return Absentee(name=owner.name, first_name=first_name, device=self._devices.pop(node, ""))
-
-    def _get_owner(self, node: int) -> TakeNode:
-        owner: TakeNode | None = self.host.world.tables.owners.get(node)
-        if owner is None:
-            raise CommandRefused("command/node", "This person has already left the class.")
-        return owner
+        return student

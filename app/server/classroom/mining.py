@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from time import monotonic
 from typing import Final
 
+from app.server.classroom.accounts import Accounts
 from app.server.classroom.block_text import write_block, write_parent
-from app.server.classroom.members import Members
 from app.server.classroom.pace import check_secret_blocks
 from app.server.classroom.pools import PoolNotes, Pools
 from app.server.classroom.race import BURST_TAPS, HASHES_PER_TAP, MIN_ODDS, HashRace, Round, Try
@@ -40,10 +40,10 @@ class Win:
 class MiningGame:
     """The race, the pools and the latest winner."""
 
-    def __init__(self, host: SessionHost, members: Members, notes: PoolNotes) -> None:
+    def __init__(self, host: SessionHost, accounts: Accounts, notes: PoolNotes) -> None:
         self._host = host
         self.race = HashRace()
-        self.pools = Pools(host, members, notes)
+        self.pools = Pools(host, accounts, notes)
         self.win: Win | None = None
         self._winning: dict[Hash, str] = {}  # the hash that won each block
         self._served_s: dict[int, float] = {}  # when the server last did a node's work

@@ -2,17 +2,17 @@
 
 from collections.abc import Awaitable, Callable
 from functools import partial
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from pydantic import BaseModel, Field
 
 from app.course.forms import InputModel
 from app.course.runs import get_lesson_name
 from app.run.attacks.war_game import compute_scores
+from app.run.classes.rounds import ONLY_VOTES, Round
 from app.server.actions import name_action, perform_action
 from app.server.classroom.bait import Bait
 from app.server.classroom.progress import ClassProgress
-from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.classroom.stage import end_war_game, get_part, get_plan, get_stage, go_to_part
 from app.server.classroom.steps import (
@@ -29,12 +29,17 @@ from app.server.classroom.steps import (
     retry_step,
 )
 from app.server.classroom.vote_pages import is_shown
-from app.server.classroom.voting import Decision, draw_lots, find_decision, play_choice, play_entries, show_votes
+from app.server.classroom.voting import (
+    Decision,
+    close_vote,
+    draw_lots,
+    find_decision,
+    play_choice,
+    play_entries,
+    show_votes,
+)
 from app.web.page_run import Values
 from chain.errors import CommandRefused
-
-ONLY_VOTES: Final = -1
-"""Stands for the right answer of a question that has none."""
 
 
 class NextMove(NamedTuple):
@@ -83,6 +88,8 @@ async def press_next(room: Classroom, key: str, values: Values, *, solves: bool 
     if move is None or move.perform is None or key != _identify(room, move):
         raise CommandRefused("command/next", "The class has just gone on. Read the button again.")
     if solves and move.is_commit and (progress := room.get_progress()) is not None:
+        if (decision := find_decision(room)) is not None and decision.vote.ballots:  # of students who have left
+            close_vote(room, decision)
         await demonstrate_step(room, progress)
     else:
         await move.perform()
@@ -108,7 +115,7 @@ def _find_move(room: Classroom, values: Values) -> NextMove | None:
     if (question := room.question) is not None:
         if question.right is None:
             return _offer_reveal(room, question)
-        if get_plan(room) is None or stage.questions.get(stage.position) != question.number:
+        if get_plan(room) is None or stage.questions.get(stage.position) != question.id:
             return NextMove("Close the question", partial(_close_question, room))
     if compute_scores(room.host.world, room.host.now_us):
         return NextMove("End the war game", partial(end_war_game, room))
@@ -136,11 +143,11 @@ def _offer_part(room: Classroom, position: int) -> NextMove | None:
     return NextMove(titles[position], partial(go_to_part, room, position, resumes=True))
 
 
-def _offer_reveal(room: Classroom, question: ClassQuestion) -> NextMove:
+def _offer_reveal(room: Classroom, question: Round) -> NextMove:
     expected = find_expected(room, question)
 
     async def reveal() -> None:
-        room.questions.reopen(question.number).right = ONLY_VOTES if expected is None else expected
+        room.questions.reveal(question.id, ONLY_VOTES if expected is None else expected)
         if (progress := room.get_progress()) is not None and progress.is_done:
             progress.go_on(room.host.session)
 
@@ -187,7 +194,7 @@ def _find_closing_move(room: Classroom, progress: ClassProgress) -> NextMove:
     return following or NextMove("Return to the class's network", partial(end_lesson, room))
 
 
-def _offer_steps(room: Classroom, progress: ClassProgress, question: ClassQuestion) -> NextMove:
+def _offer_steps(room: Classroom, progress: ClassProgress, question: Round) -> NextMove:
     """Return the way from a question to the steps. The guess is revealed only after them."""
     if question.right is None and not is_guess(question, progress.lesson):
         return _offer_reveal(room, question)

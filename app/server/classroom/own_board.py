@@ -65,7 +65,8 @@ def describe_own_board(room: Classroom, node: int) -> BoardModel | None:
     entries, figures = _get_copy(room, decision, node)
     button = None
     if all(figure.has_button for figure in figures):
-        is_new = step.is_complete(entries) and read_answer(step, entries) != decision.vote.ballots.get(node)
+        ballot = decision.vote.ballots.get(room.roster.get(node).id)
+        is_new = step.is_complete(entries) and read_answer(step, entries) != ballot
         is_touched = node in _COPIES[room].by_node
         button = ButtonView(f"Vote: {step.fill_button(entries)}", is_new and is_touched)
     return board.model_copy(update={"figures": msgspec.to_builtins(figures), "button": button})
@@ -101,7 +102,7 @@ def _touch(room: Classroom, decision: Decision, node: int, control_id: str, valu
     if control is not None:
         entries = entries | control.apply(value)
     if control_id == COMMIT or (control is not None and commits(control)):
-        cast_ballot(decision, node, entries)  # the figure stays as it is, so that the vote can be changed
+        cast_ballot(decision, room.roster.get(node).id, entries)  # the figure stays, so that the vote can be changed
         return True
     if control is not None:
         if len(decision.driver.memo) > MAX_REMEMBERED:

@@ -4,8 +4,9 @@ from typing import Final
 
 from pydantic import BaseModel, Field
 
+from app.run.classes.students import Student
 from app.server.classroom.room import Classroom
-from app.server.classroom.scores import list_results, list_scored
+from app.server.classroom.scores import list_results
 
 PODIUM_STEPS: Final = 3
 
@@ -28,24 +29,29 @@ class StandingModel(BaseModel):
     questions: int = Field(description="How many count, with the first votes on steps.")
 
 
+def _group_by_result(room: Classroom) -> list[tuple[tuple[int, int], list[Student]]]:
+    """Return the students who have each number of right answers and blocks, the best first."""
+    ranks: dict[tuple[int, int], list[Student]] = {}
+    for result in list_results(room, room.host.world):
+        if result.student.is_enrolled and (result.right or result.blocks):
+            ranks.setdefault((result.right, result.blocks), []).append(result.student)
+    return sorted(ranks.items(), reverse=True)
+
+
 def list_ranks(room: Classroom) -> list[RankModel]:
     """Return all places, the best first."""
-    ranks: dict[tuple[int, int], list[str]] = {}
-    for result in list_results(room, room.host.world):
-        if result.right or result.blocks:
-            ranks.setdefault((result.right, result.blocks), []).append(result.name)
-    best_first = sorted(ranks.items(), reverse=True)
-    return [RankModel(names=names, right=right, blocks=blocks) for (right, blocks), names in best_first]
+    return [
+        RankModel(names=[student.name for student in students], right=right, blocks=blocks)
+        for (right, blocks), students in _group_by_result(room)
+    ]
 
 
 def describe_standing(room: Classroom, node: int) -> StandingModel:
     """Return a student's place and score."""
-    name = room.host.world.tables.owners[node].name
-    questions = len(list_scored(room))
-    for position, rank in enumerate(list_ranks(room), 1):
-        if name in rank.names:
-            tied = len(rank.names) - 1
-            return StandingModel(
-                position=position, tied=tied, right=rank.right, blocks=rank.blocks, questions=questions
-            )
+    own = room.roster.get(node)
+    questions = len(room.questions.get_scores().questions)
+    for position, ((right, blocks), students) in enumerate(_group_by_result(room), 1):
+        if own in students:
+            tied = len(students) - 1
+            return StandingModel(position=position, tied=tied, right=right, blocks=blocks, questions=questions)
     return StandingModel(questions=questions)

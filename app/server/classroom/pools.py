@@ -13,7 +13,7 @@ from pydantic import BaseModel, Field
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
 from app.run.payments.signing import sign_action
-from app.server.classroom.members import Members
+from app.server.classroom.accounts import Accounts
 from app.server.errors import Refusal
 from app.server.host import SessionHost
 from app.web.payments import POOL_MEMO
@@ -75,9 +75,9 @@ class PoolNotes(BaseModel):
 class Pools:
     """The pools of a class, and their payments."""
 
-    def __init__(self, host: SessionHost, members: Members, notes: PoolNotes) -> None:
+    def __init__(self, host: SessionHost, accounts: Accounts, notes: PoolNotes) -> None:
         self._host = host
-        self._members = members
+        self._accounts = accounts
         self.notes = notes
         self.active = dict(notes.chosen)
         """Pools by node in this round. Otherwise, one could leave just before one's winning hash."""
@@ -91,7 +91,7 @@ class Pools:
             return
         if pool not in POOLS:
             raise Refusal("pool", f"Choose one of these pools: {', '.join(POOLS)}.")
-        if self._members.find_signer(self._host.world.tables.owners[node].address) is None:
+        if self._accounts.find_signer(self._host.world.tables.owners[node].address) is None:
             raise Refusal("pool", "A pool pays the shares from your account, so this server needs to have your key.")
         if self.notes.chosen.get(node) != pool and [*self.notes.chosen.values()].count(pool) >= MAX_TRANSFERS:
             raise Refusal("pool", "This pool is full. Choose another one.")
@@ -159,7 +159,7 @@ class Pools:
 
     def _pay(self, find: Find, block: BlockRecord) -> None:
         world = self._host.world
-        signer = self._members.find_signer(block.block.header.proposer)
+        signer = self._accounts.find_signer(block.block.header.proposer)
         shares = {owner.address: find.compute_share(node) for node, owner in world.tables.owners.items()}
         transfers = tuple(
             Transfer(Address(address), units, f"{POOL_MEMO} {block.height}")

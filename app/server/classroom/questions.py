@@ -1,17 +1,22 @@
-"""Questions for a class, with the answers of its participants. Closed questions are kept with their votes.
+"""The rounds of a class while it is served: asking, voting and revealing.
 
-Who chose what in an anonymous question is known only in memory, so that people can change their answers. Files get the
-counts, and app/run/classes/poll_voters.py who has voted.
+Who chose what in an anonymous round is known only in memory, so that students can change their answers. The record gets
+the totals, and app/run/classes/poll_voters.py who has voted.
 """
 
+import secrets
 import time
-from collections.abc import Iterable
+from collections.abc import Mapping
 from typing import Any
 
+from msgspec.structs import replace
 from pydantic import BaseModel, Field
 
-from app.base.storage.errors import DamagedFile
+from app.run.classes.edit_clock import EditClock
 from app.run.classes.poll_voters import Voters
+from app.run.classes.record import ClassRecord
+from app.run.classes.rounds import Answer, Round
+from app.run.classes.scoring import Scores, compute_scores
 from chain.errors import CommandRefused
 
 
@@ -30,233 +35,256 @@ class ClassQuestion(BaseModel):
     left_s: int | None = Field(default=None, description="Seconds left to answer; null: no limit.")
     reveal: str = Field(default="", description="Explanation of the right answer, once it is revealed.")
     number: int = Field(default=0, description="Counts the questions of the class, from 1.")
+    id: str = Field(default="", description="Identifies this round of the question.")
     limit_s: int | None = Field(default=None, description="Seconds to answer in all; null: no limit.")
     before: list[int] | None = Field(default=None, description="With `counts`: those of the last time it was asked.")
     changed: int | None = Field(default=None, description="With `before`: how many chose another answer than then.")
     hands: dict[int, int] = Field(default={}, description="With `counts`: the raised hands among them, by answer.")
     is_poll: bool | None = Field(default=None, description="Whether it is anonymous; null: until an answer is right.")
     is_counted: bool = Field(default=False, description="Whether your anonymous answer can no longer be changed.")
-    votes: dict[int | None, int] = Field(default={}, exclude=True)
-    """Answers by node."""
-    former_votes: list[int] = Field(default=[], exclude=True)
-    """The answers of people who have left, and anonymous ones from before a restart."""
-    former_voters: list[int] = Field(default=[], exclude=True)
-    """The nodes behind anonymous ``former_votes``, which can't vote again."""
-    voter_count: int = Field(default=0, exclude=True)
-    """How many ``former_voters`` there should be. With fewer, their file is lost."""
-    expected: int | None = Field(default=None, exclude=True)
-    """Index of the right answer, if it was known beforehand."""
-    ends_s: float | None = Field(default=None, exclude=True)
-    """Deadline on the server's monotonic clock; None without a limit."""
-    why: str = Field(default="", exclude=True)
-    """The text for ``reveal``."""
-    is_recovered: bool = Field(default=False, exclude=True)
-    """Whether it has come back from an older save, and so was asked before the others, whatever its number."""
 
-    @property
-    def position(self) -> tuple[bool, int]:
-        """Sorts questions in the order in which they were asked."""
-        return not self.is_recovered, self.number
 
-    @property
-    def is_anonymous(self) -> bool:
-        """Whether no file and no report may say who chose what."""
-        has_right_answer = self.expected is not None or self.right not in (None, -1)
-        return not has_right_answer if self.is_poll is None else self.is_poll
+def _count_changes(asked: Round, earlier: Round) -> int | None:
+    """Return how many chose another answer than before; None if that can't be known."""
+    if any((*asked.hands.values(), *earlier.hands.values())):
+        return None
+    if asked.unnamed or earlier.unnamed:
+        return asked.changed
+    before = earlier.list_votes()
+    return sum(before.get(student, choice) != choice for student, choice in asked.list_votes().items())
 
-    def list_voters(self) -> list[int]:
-        """Return the nodes that have voted, in an order that doesn't tell when."""
-        return sorted(node for node in (*self.votes, *self.former_voters) if node is not None)
 
-    def get_left_s(self) -> int | None:
-        """Return the seconds left to answer, or None without a limit."""
-        return None if self.ends_s is None else max(0, round(self.ends_s - time.monotonic()))
-
-    def count_votes(self) -> list[int]:
-        """Return the number of votes for each answer."""
-        chosen = [*self.votes.values(), *self.former_votes]
-        return [chosen.count(index) + self.hands.get(index, 0) for index in range(len(self.answers))]
-
-    def show(
-        self, node: int | None = None, *, is_teacher: bool = False, earlier: "ClassQuestion | None" = None
-    ) -> "ClassQuestion":
-        """Return the question as seen by a node's owner, by the teacher, or by default on the projector."""
-        is_open = self.right is None
-        seen: dict[str, Any] = {
-            "voted": sum(self.count_votes()),
-            "hands": self.hands if is_teacher or not is_open else {},
-            "own": self.votes.get(node),
-            "is_counted": node in self.former_voters,
-            "changed": None,
-            "reveal": "" if is_open else self.why,
-        }
-        if is_open:
-            seen["left_s"] = self.get_left_s()
-        if is_teacher or not is_open:
-            seen["counts"] = self.count_votes()
-            if earlier is not None:
-                seen["before"] = earlier.count_votes()
-                seen["changed"] = self.count_changes(earlier)
-        return self.model_copy(update=seen)
-
-    def count_changes(self, earlier: "ClassQuestion") -> int | None:
-        """Return how many chose another answer than before; None if that can't be known."""
-        if any((*self.hands.values(), *earlier.hands.values())):
-            return None
-        if self.voter_count or earlier.voter_count:  # some votes have lost their voters in a restart
-            return self.changed
-        return sum(earlier.votes.get(voter, vote) != vote for voter, vote in self.votes.items())
-
-    def set_hands(self, answer: int, count: int) -> None:
-        """Note how many have raised their hands for an answer. Raises CommandRefused."""
-        if not 0 <= answer < len(self.answers):
-            raise CommandRefused("command/question", "The question has no such answer.")
-        self.hands[answer] = count
-
-    def vote(self, node: int, answer: int) -> None:
-        """Count the answer of a node's owner. Raises CommandRefused."""
-        if self.right is not None or not 0 <= answer < len(self.answers):
-            raise CommandRefused("command/question", "The question is over.")
-        if self.ends_s is not None and time.monotonic() > self.ends_s:
-            raise CommandRefused("command/question", "Time is up.")
-        if node in self.former_voters:
-            raise CommandRefused("command/question", "Your node's vote is already counted, and can't be changed.")
-        if len(self.former_voters) < self.voter_count:
-            raise CommandRefused("command/question", "This poll takes no more votes. Your teacher can ask it again.")
-        self.votes[node] = answer
+def _refuse(text: str) -> CommandRefused:
+    return CommandRefused("command/question", text)
 
 
 class ClassQuestions:
-    """The questions of a class: the one that the pages show, and all others."""
+    """All rounds of a class, of which the pages show one at most."""
 
-    def __init__(self, current: dict[str, Any] | None, closed: Iterable[dict[str, Any]] = ()) -> None:
-        """Take what ``build_notes`` has returned. Raises DamagedFile."""
-        try:
-            saved = self.current = ClassQuestion.model_validate(current) if current else None
-            self._closed = [*map(ClassQuestion.model_validate, closed)]
-        except ValueError:
-            raise DamagedFile("The questions of this class can't be read. Its file stays as it is.") from None
-        if saved is None:
-            return
-        saved.number = saved.number or 1  # earlier releases didn't count
-        if saved.left_s is not None:  # a break doesn't use up the time
-            saved.ends_s = time.monotonic() + saved.left_s
-            saved.left_s = None
+    def __init__(self, record: ClassRecord, clock: EditClock) -> None:
+        self._clock = clock
+        self._rounds = {asked.id: asked for asked in record.rounds}
+        self._steps = record.steps
+        self._scores: Scores | None = None
+        self._current_id = ""
+        self._ends_s: float | None = None
+        """The deadline of the current round, on the monotonic clock."""
+        self._paused_s = {record.question: record.left_s}
+        """The time that remained when each round was taken off the pages."""
+        self._hidden_voters: dict[str, list[str]] = {}
+        """By round, the students whose anonymous votes are from before a restart."""
+        if record.question in self._rounds:
+            self.display(record.question)
 
     def build_notes(self) -> dict[str, Any]:
-        """Return the questions as they are saved."""
-        current = self.current and self._build_note(self.current) | {"left_s": self.current.get_left_s()}
-        return {"question": current, "closed_questions": [*map(self._build_note, self._closed)]}
+        """Return the fields of the class's record that are about questions."""
+        rounds = tuple(asked.hide_voters() for asked in self._rounds.values())
+        return {"rounds": rounds, "steps": self._steps, "question": self._current_id, "left_s": self.get_left_s()}
 
-    def _build_note(self, question: ClassQuestion) -> dict[str, Any]:
-        earlier = self.find_earlier(question)
-        note = dict(question) | {"former_voters": []}
-        if earlier is not None and question.right is not None:  # vote by vote, it would tell who has changed
-            note["changed"] = question.count_changes(earlier)
-        if question.is_anonymous:
-            note["votes"] = {}
-            note["former_votes"] = sorted((*question.votes.values(), *question.former_votes))
-            note["voter_count"] = max(question.voter_count, len(question.list_voters()))
-        return note
+    def _put(self, asked: Round) -> None:
+        self._rounds[asked.id] = asked
+        self._scores = None
 
-    def list_poll_voters(self) -> Voters:
-        """Return who has voted in the current question, if it is anonymous and can still take votes."""
-        poll = self.current
-        is_open = poll is not None and poll.is_anonymous and poll.right is None
-        return {poll.number: voters} if poll is not None and is_open and (voters := poll.list_voters()) else {}
+    # Reading ----------------------------------------------------------------------------------------------------------
 
-    def restore_poll_voters(self, voters: Voters) -> None:
-        """Take what ``list_poll_voters`` returned before a restart."""
-        for question in self.list_all():
-            if question.voter_count:
-                question.former_voters = voters.get(question.number, [])
+    @property
+    def current(self) -> Round | None:
+        """The round that the pages show."""
+        return self.find(self._current_id)
 
-    def list_all(self) -> list[ClassQuestion]:
-        """Return the questions in the order in which they were asked."""
-        return sorted(filter(None, (*self._closed, self.current)), key=lambda question: question.position)
+    def find(self, round_id: str) -> Round | None:
+        """Return a round by its id."""
+        return self._rounds.get(round_id)
 
-    def get(self, number: int) -> ClassQuestion:
-        """Return a question by its number. Raises CommandRefused."""
-        for question in self.list_all():
-            if question.number == number:
-                return question
-        raise CommandRefused("command/question", f"There is no question {number}.")
+    def get(self, number: int) -> Round:
+        """Return a round by the number that routes use. Raises CommandRefused."""
+        if not 1 <= number <= len(self._rounds):
+            raise _refuse(f"There is no question {number}.")
+        return self.list_all()[number - 1]
 
-    def find_latest(self, ask: str) -> ClassQuestion | None:
-        """Return the last question with this text."""
-        return next((question for question in reversed(self.list_all()) if question.ask == ask), None)
+    def list_all(self) -> list[Round]:
+        """Return the rounds of questions in the order in which they were asked."""
+        return [*self._rounds.values()]
 
-    def find_earlier(self, question: ClassQuestion) -> ClassQuestion | None:
-        """Return the last time before that the class has voted on the same question and answers."""
-        for other in reversed(self.list_all()):
-            is_same = other.ask == question.ask and other.answers == question.answers
-            if is_same and other.position < question.position and any(other.count_votes()):
+    def _find_earlier(self, asked: Round) -> Round | None:
+        """Return the previous round with votes whose counts can be shown beside those of this one."""
+        for other in reversed(self._rounds.values()):
+            is_same = other.ask == asked.ask and other.choices == asked.choices
+            if is_same and other.asked_ms < asked.asked_ms and other.has_votes:
                 return other
         return None
 
-    def show(self, node: int | None = None, *, is_teacher: bool = False) -> ClassQuestion | None:
-        """Return the current question as seen by a node's owner, by the teacher, or by default on the projector."""
+    def get_scores(self) -> Scores:
+        """Return the results of the class."""
+        if self._scores is None:
+            self._scores = compute_scores((*self._rounds.values(), *self._steps))
+        return self._scores
+
+    def list_respondents(self) -> set[str]:
+        """Return the students who have answered anything under their name."""
+        named = (asked for asked in (*self._rounds.values(), *self._steps) if not asked.is_anonymous)
+        return {student for asked in named for student in asked.list_votes()}
+
+    def list_voters(self) -> set[str]:
+        """Return the students who have voted in the current round."""
         if self.current is None:
-            return None
-        return self.current.show(node, is_teacher=is_teacher, earlier=self.find_earlier(self.current))
+            return set()
+        return {*self.current.list_votes(), *self._hidden_voters.get(self._current_id, ())}
 
-    def ask(self, question: ClassQuestion) -> None:
-        """Ask a new question. Its time begins now."""
+    def get_left_s(self) -> int | None:
+        """Return the seconds left to answer the current round, or None without a limit."""
+        return None if self._ends_s is None else max(0, round(self._ends_s - time.monotonic()))
+
+    def show(self, student: str = "", *, is_teacher: bool = False) -> ClassQuestion | None:
+        """Return the current round as seen by a student, by the teacher, or by default on the projector."""
+        return None if self.current is None else self.describe(self.current, student, is_teacher=is_teacher)
+
+    def describe(
+        self, asked: Round, student: str = "", *, is_teacher: bool = False, compares: bool = True
+    ) -> ClassQuestion:
+        """Return any round as ``show`` does. With ``compares``, the counts come with those of the previous round."""
+        counts = asked.count_votes()
+        is_revealed = asked.right is not None
+        seen = ClassQuestion(
+            ask=asked.ask,
+            answers=[*asked.choices],
+            right=asked.right,
+            voted=sum(counts),
+            own=asked.list_votes().get(student) if student else None,
+            left_s=self.get_left_s() if asked.id == self._current_id and not is_revealed else None,
+            reveal=asked.why if is_revealed else "",
+            number=[*self._rounds].index(asked.id) + 1,
+            id=asked.id,
+            limit_s=asked.limit_s,
+            is_poll=asked.is_poll,
+            is_counted=student in self._hidden_voters.get(asked.id, ()),
+        )
+        if is_teacher or is_revealed:
+            seen.counts = counts
+            seen.hands = asked.hands
+            if compares and (earlier := self._find_earlier(asked)) is not None:
+                seen.before = earlier.count_votes()
+                seen.changed = _count_changes(asked, earlier)
+        return seen
+
+    # The teacher ------------------------------------------------------------------------------------------------------
+
+    def ask(self, question: Round) -> str:
+        """Begin a round, and return its id. Its time begins now."""
+        asked = replace(question, id=secrets.token_hex(8), asked_ms=self._clock.tick())
+        self._put(asked)
+        self._paused_s[asked.id] = asked.limit_s
+        self.display(asked.id)
+        return asked.id
+
+    def ask_again(self, old: Round) -> str:
+        """Begin a new round of a question, and return its id."""
+        expected = old.right if old.has_right_answer else old.expected
+        again = Round(old.ask, old.choices, why=old.why, limit_s=old.limit_s, expected=expected, is_poll=old.is_poll)
+        return self.ask(again)
+
+    def reopen(self, old: Round) -> str:
+        """Return to a round, or begin a new one if it has no votes, as after a rehearsal. Return the id.
+
+        The old round isn't reset, because another copy of the class may have votes in it.
+        """
+        if old.has_votes:
+            self.display(old.id)
+            return old.id
+        if old is self.list_all()[-1] and not old.answers:  # dropping any other would change later numbers
+            del self._rounds[old.id]
+        return self.ask_again(old if old.expected is None else replace(old, right=None))
+
+    def display(self, round_id: str) -> None:
+        """Put a round on the pages as it is."""
         self.close()
-        question.number = 1 + max((closed.number for closed in self._closed), default=0)
-        question.ends_s = None if question.limit_s is None else time.monotonic() + question.limit_s
-        self.current = question
-
-    def ask_again(self, number: int) -> None:
-        """Let the class vote afresh on an earlier question. Raises CommandRefused."""
-        old = self.get(number)
-        expected = old.expected if old.right in (None, -1) else old.right
-        again = ClassQuestion(ask=old.ask, answers=old.answers, why=old.why, limit_s=old.limit_s, expected=expected)
-        again.is_poll = old.is_poll
-        self.ask(again)
-
-    def reopen(self, number: int) -> ClassQuestion:
-        """Show an earlier question with the votes that it has, and return it. Raises CommandRefused."""
-        question = self.get(number)
-        if question is not self.current:
-            self.close()
-            self._closed = [closed for closed in self._closed if closed is not question]
-            self.current = question
-        return question
+        self._current_id = round_id
+        if (left_s := self._paused_s.pop(round_id, None)) is not None:
+            self._ends_s = time.monotonic() + left_s
 
     def close(self) -> None:
-        """Take the current question off the pages."""
-        if self.current is not None:
-            self.current.ends_s = None
-            self._closed.append(self.current)
-            self.current = None
+        """Take the current round off the pages."""
+        self._paused_s[self._current_id] = self.get_left_s()
+        self._current_id = ""
+        self._ends_s = None
 
-    def vote(self, node: int, answer: int, ask: str = "") -> None:
-        """Answer the current question, which must be ``ask`` if given. Raises CommandRefused."""
-        if self.current is None or ask not in ("", self.current.ask):
-            raise CommandRefused("command/question", "That question is over.")
-        self.current.vote(node, answer)
+    def reveal(self, round_id: str, right: int) -> None:
+        """Show a round with its right answer and its votes."""
+        self.display(round_id)
+        asked = self._rounds[round_id]
+        earlier = self._find_earlier(asked)
+        changed = None if earlier is None else _count_changes(asked, earlier)
+        self._put(replace(asked, right=right, revealed_ms=self._clock.tick(), changed=changed))
 
-    def forget(self, node: int) -> dict[int, int]:
-        """Drop the open answer of a participant who has left. Earlier ones still count, but belong to nobody.
+    def set_hands(self, asked: Round, choice: int, count: int) -> None:
+        """Note how many have raised their hands for a choice. Raises CommandRefused."""
+        if not 0 <= choice < len(asked.choices):
+            raise _refuse("The question has no such answer.")
+        self._put(replace(asked, hands=asked.hands | {choice: count}, hands_ms=self._clock.tick()))
 
-        So does one in a poll: the count that fell would give it away. Return those that aren't anonymous, by question.
-        """
-        named = {}
-        for question in self.list_all():
-            answer = question.votes.pop(node, None)
-            is_open = question is self.current and question.right is None
-            if answer is not None and (question.is_poll or not is_open):
-                question.former_votes.append(answer)
-                if question.is_poll:
-                    question.former_voters = [*question.former_voters, node]
-                elif not question.is_anonymous:
-                    named[question.number] = answer
-        return named
+    def add_step(self, judged: Round) -> None:
+        """Record a closed vote on a lesson's step."""
+        now_ms = self._clock.tick()
+        answers = tuple(replace(answer, given_ms=now_ms) for answer in judged.answers)
+        others = (asked for asked in self._steps if asked.id != judged.id)
+        self._steps = (*others, replace(judged, asked_ms=now_ms, answers=answers))
+        self._scores = None
 
-    def restore(self, node: int, answers: dict[int, int]) -> None:
-        """Give a participant who is back what ``forget`` has returned."""
-        for question in self.list_all():
-            if (answer := answers.get(question.number, -1)) in question.former_votes:
-                question.former_votes.remove(answer)
-                question.votes[node] = answer
+    def list_steps(self, step: str, teaching: str) -> list[Round]:
+        """Return the recorded votes on a step, from one teaching of its lesson."""
+        return [asked for asked in self._steps if (asked.step, asked.teaching) == (step, teaching)]
+
+    # Students ---------------------------------------------------------------------------------------------------------
+
+    def vote(self, student: str, choice: int, *, ask: str = "", round_id: str = "") -> None:
+        """Answer the current round, which must have this wording and id if they are given. Raises CommandRefused."""
+        asked = self.current
+        if asked is None or ask not in ("", asked.ask) or round_id not in ("", asked.id):
+            raise _refuse("That question is over.")
+        if asked.right is not None or not 0 <= choice < len(asked.choices):
+            raise _refuse("The question is over.")
+        if self._ends_s is not None and time.monotonic() > self._ends_s:
+            raise _refuse("Time is up.")
+        hidden = self._hidden_voters.get(asked.id, [])
+        if student in hidden:
+            raise _refuse("Your vote is already counted, and can't be changed.")
+        if asked.is_anonymous and len(hidden) < sum(asked.unnamed.values()):  # anyone might be voting twice
+            raise _refuse("This poll takes no more votes. Your teacher can ask it again.")
+        self._put_answer(asked, student, choice)
+
+    def drop_open_vote(self, student: str) -> None:
+        """Drop a removed student's vote in the open round. In a poll, the count that fell would give it away."""
+        asked = self.current
+        if asked is not None and asked.right is None and not asked.is_poll and student in asked.list_votes():
+            self._put_answer(asked, student, None)
+
+    def _put_answer(self, asked: Round, student: str, choice: int | None) -> None:
+        given_ms = self._clock.latest_ms if asked.is_anonymous else self._clock.tick()  # no file has a poll's times
+        others = (answer for answer in asked.answers if answer.student != student)
+        self._put(replace(asked, answers=(*others, Answer(student, choice, given_ms)), revision=asked.revision + 1))
+
+    def reassign(self, old_id: str, new_id: str) -> None:
+        """Give a student's answers to another id. Polls stay as they are, since a changed count would show a vote."""
+        for asked in self.list_all():
+            if not (asked.is_anonymous and new_id in asked.list_votes()):
+                self._put(asked.reassign({old_id: new_id}))
+        self._steps = tuple(asked.reassign({old_id: new_id}) for asked in self._steps)
+        self._scores = None
+
+    def list_poll_voters(self) -> Voters:
+        """Return who has voted in the current round, if it is anonymous and can still take votes."""
+        poll = self.current
+        is_open = poll is not None and poll.is_anonymous and poll.right is None
+        return {self._current_id: sorted(voters)} if is_open and (voters := self.list_voters()) else {}
+
+    def restore_poll_voters(self, stored: Voters, students_by_node: Mapping[int, str]) -> None:
+        """Take what ``list_poll_voters`` returned before a restart."""
+        poll = self.current
+        if poll is None or not poll.unnamed:
+            return
+        for key, voters in stored.items():
+            if key == poll.id:
+                self._hidden_voters[poll.id] = [*map(str, voters)]
+            elif poll.is_migrated:
+                nodes = (voter for voter in voters if isinstance(voter, int))
+                self._hidden_voters[poll.id] = [students_by_node.get(node, f"node {node}") for node in nodes]

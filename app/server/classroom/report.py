@@ -1,117 +1,201 @@
-"""The report of a class: its questions with their votes, and each participant's results, as HTML or CSV."""
+"""The report of a class: each student's results, and the questions with their votes, as HTML or CSV."""
 
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from datetime import date
 from html import escape
-from typing import Final
+from string import ascii_uppercase
+from typing import Final, NamedTuple
 
 from app.base.formatting import plural
 from app.base.storage.errors import MissingFile
 from app.run.attacks.war_game import describe_winner
+from app.run.classes.rounds import VERDICTS, Round
+from app.run.classes.scoring import ScoredQuestion
 from app.run.csv_export import build_csv, make_harmless
-from app.server.classroom.ballots import LETTERS, FirstVote
 from app.server.classroom.pages import find_game_end
-from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
-from app.server.classroom.scores import PersonResult, describe_class_score, list_judged, list_marked, list_results
+from app.server.classroom.scores import PersonResult, describe_class_score, list_results
 from app.server.classroom.stage import get_plan
 from app.server.classroom.steps import load_own_run
 from chain.simulation.world import World
 
-VERDICTS: Final = {True: "right", False: "wrong", None: ""}
-TICKS: Final = {True: "✓", False: "✗", None: "–"}
+TICKS: Final = {True: "✓", False: "✗"}
+NO_ANSWER: Final = "–"
+COLUMNS_PER_TABLE: Final = 15
+"""So many fit beside a long name on a printed page."""
+LEGEND: Final = (
+    "A tick earns a point, and a cross marks a wrong answer. A dash means no answer. An answer in brackets was "
+    "replaced by the student's answer to a repeat. Polls are anonymous, so their columns are empty."
+)
 STYLE: Final = """
 body { max-width: 60rem; margin: 2rem auto; padding: 0 1rem; font: 1rem/1.45 system-ui, sans-serif; color: #1a2342 }
-section { break-inside: avoid }
+section, tr { break-inside: avoid }
+h2, h2 + p { break-after: avoid }
+h3 { margin-bottom: 0.3rem; font-size: 1.05em }
 table { width: 100%; border-collapse: collapse }
-th, td { padding: 0.3rem 0.6rem 0.3rem 0; border-top: 1px solid #ccd; text-align: left; overflow-wrap: anywhere }
-section td + td { width: 12rem; white-space: nowrap }
-meter { width: 8rem }
+th, td { padding: 0.3em 0.6em 0.3em 0; border-top: 1px solid #ccd; text-align: left }
+section { overflow-wrap: anywhere }
+section td + td { width: min(12rem, 27vw); white-space: nowrap }
+meter { width: 65% }
+.sheet { margin-bottom: 1.5rem; overflow-x: auto; break-inside: avoid }
+.sheet table { width: auto; white-space: nowrap }
+.sheet tr { background: #fff }
+.sheet tr:nth-child(even) { background: #f1f3f9 }
+.sheet tr > :first-child { position: sticky; left: 0; background: inherit }
+.sheet tr > * + * { min-width: 2.2em; padding-inline: 0.25em; text-align: center }
+#participants tr > * + * { padding-left: 1.5em; text-align: right }
+@media print {
+  body { margin: 0; padding: 0; font-size: 8.5pt }
+  th, td { padding-block: 0.1em }
+  .sheet { overflow: visible }
+}
 """
 
 
-def _list_answered(room: Classroom) -> list[ClassQuestion]:
-    return [question for question in room.questions.list_all() if any(question.count_votes())]
+class _Column(NamedTuple):
+    """A round of a question, or a step, with a cell for each student who has answered."""
+
+    title: str
+    answers: dict[str, str]
+    """For the CSV."""
+    marks: dict[str, str]
+    """For the page."""
+    votes_html: str
+    blank: str = NO_ANSWER
 
 
-async def _find_network(room: Classroom) -> tuple[World, list[str]]:
-    """Return the network whose blocks and coins count, and the columns. A class may have only a lesson."""
+class _Report(NamedTuple):
+    world: World
+    headings: list[str]
+    results: list[PersonResult]
+    columns: list[_Column]
+
+
+async def _build_report(room: Classroom) -> _Report:
     try:
         world = (await load_own_run(room)).simulation.world
-    except MissingFile:
-        return room.host.world, ["Name", "Right answers", "Blocks in the lesson", "Coins in the lesson"]
-    return world, ["Name", "Right answers", "Blocks", "Coins"]
+        headings = ["Name", "Right answers", "Blocks", "Coins"]
+    except MissingFile:  # a class may have only a lesson
+        world = room.host.world
+        headings = ["Name", "Right answers", "Blocks in the lesson", "Coins in the lesson"]
+    respondents = room.questions.list_respondents()
+
+    def is_listed(result: PersonResult) -> bool:
+        student = result.student
+        return student.node is not None or student.id in respondents or (student.is_enrolled and result.blocks > 0)
+
+    columns = [_describe_round(room, asked) for asked in room.questions.list_all() if asked.has_votes]
+    columns += [_describe_step(step) for step in room.questions.get_scores().questions.values() if step.is_step]
+    return _Report(world, headings, [*filter(is_listed, list_results(room, world))], columns)
 
 
-def _list_cells(result: PersonResult) -> list[str]:
-    return [result.name, str(result.right), str(result.blocks), result.coins]
+def _describe_round(room: Classroom, asked: Round) -> _Column:
+    column = _Column(asked.ask, {}, {}, _draw_votes(room, asked))
+    if asked.is_anonymous:
+        return column._replace(blank="")
+    for student, choice in asked.list_votes().items():
+        column.answers[student] = asked.choices[choice]
+        column.marks[student] = letter = _get_letter(choice)
+        if asked.has_right_answer:
+            mark = room.questions.get_scores().questions[asked.question].marks[student]
+            column.marks[student] = f"{letter} {TICKS[mark.is_right]}" if mark.round_id == asked.id else f"({letter})"
+    return column
+
+
+def _describe_step(step: ScoredQuestion) -> _Column:
+    counts = {"Right ✓": step.right, "Wrong": step.wrong}
+    rows = [_draw_row(["First vote", "Votes"], tag="th")]
+    rows += [f"<tr><td>{name}</td>{_draw_bar(count, sum(counts.values()))}</tr>" for name, count in counts.items()]
+    answers = {student: VERDICTS[not mark.is_right] for student, mark in step.marks.items()}
+    marks = {student: TICKS[mark.is_right] for student, mark in step.marks.items()}
+    return _Column(step.title, answers, marks, f"<table>{''.join(rows)}</table>")
+
+
+def _get_letter(choice: int) -> str:
+    return ascii_uppercase[choice : choice + 1]
+
+
+def _label_students(results: Sequence[PersonResult], *, marks_absent: bool) -> dict[str, str]:
+    """Return a different label for each student. Absent students who share a name always get their status."""
+    names = Counter(result.student.name for result in results)
+    used = Counter[str]()
+    labels = {}
+    for student in (result.student for result in results):
+        has_status = student.node is None and (marks_absent or names[student.name] > 1)
+        label = f"{student.name} ({student.status})" if has_status else student.name
+        used[label] += 1
+        labels[student.id] = label if used[label] == 1 else f"{label} {used[label]}"
+    return labels
+
+
+def _list_totals(result: PersonResult, labels: dict[str, str]) -> list[str]:
+    return [labels[result.student.id], str(result.right), str(result.blocks), result.coins]
 
 
 async def build_report_csv(room: Classroom) -> str:
-    """Return a row for each participant, with a column for each question and judged step. A poll's is empty."""
-    world, columns = await _find_network(room)
-    questions = _list_answered(room)
-    steps = list_judged(room)
-    titles = [*(question.ask for question in questions), *(step.title for step in steps)]
-    columns += [f"{number}. {title}" for number, title in enumerate(titles, 1)]
+    """Return a row for each student, with a column for each round and judged step. A poll's column is empty."""
+    _, headings, results, columns = await _build_report(room)
+    labels = _label_students(results, marks_absent=False)
+    headings += [f"{number}. {column.title}" for number, column in enumerate(columns, 1)]
     rows = []
-    for result in list_results(room, world):
-        answers = [_get_answer(question, result.node) for question in questions]
-        answers += [VERDICTS[step.verdicts.get(result.node)] for step in steps]
-        rows.append([make_harmless(cell) for cell in (*_list_cells(result), *answers)])
-    return build_csv([make_harmless(column) for column in columns], rows)
+    for result in results:
+        answers = [column.answers.get(result.student.id, "") for column in columns]
+        rows.append([make_harmless(cell) for cell in (*_list_totals(result, labels), *answers)])
+    return build_csv([make_harmless(heading) for heading in headings], rows)
 
 
 async def build_report_page(room: Classroom) -> str:
     """Return a page that needs no other file."""
-    world, columns = await _find_network(room)
+    world, headings, results, columns = await _build_report(room)
+    labels = _label_students(results, marks_absent=True)
     plan = get_plan(room)
     title = escape(": ".join(filter(None, [room.controls.name, plan.title if plan else "Class report"])))
-    today = date.today()
-    questions = _list_answered(room)
-    marked = {question.number for question in list_marked(room)}
-    steps = list_judged(room)
-    results = list_results(room, world)
-    ended_us = find_game_end(world)
-    unmarked = len(questions) - len(marked)
-    summary = [
-        f"Report of {today.day} {today:%B %Y}.",
-        f"{plural(len(results), 'participant')}.",
-        describe_class_score(room),
-        f"{plural(unmarked, 'question has', 'questions have')} no points." if unmarked else "",
-        "" if ended_us is None else describe_winner(world, ended_us),
-    ]
-    columns += [str(number) for number in range(1, len(questions) + len(steps) + 1)]
-    rows = []
-    for result in results:
-        marks = [_mark_vote(question, result.node, has_point=question.number in marked) for question in questions]
-        marks += [TICKS[step.verdicts.get(result.node)] for step in steps]
-        rows.append(_draw_row([*_list_cells(result), *marks]))
     lines = [
         '<!doctype html><html lang="en"><meta charset="utf-8">',
         '<meta name="viewport" content="width=device-width, initial-scale=1">',
         f"<title>{title}</title><style>{STYLE}</style>",
-        f"<h1>{title}</h1><p>{escape(' '.join(filter(None, summary)))}</p>",
-        *(_draw_question(room, question, number) for number, question in enumerate(questions, 1)),
-        *(_draw_step(step, number) for number, step in enumerate(steps, len(questions) + 1)),
-        f'<h2>Participants</h2><table id="participants">{_draw_row(columns, tag="th")}',
-        *rows,
-        "</table></html>",
+        f"<h1>{title}</h1><p>{escape(_summarise(room, world, len(results)))}</p>",
     ]
-    return "\n".join(lines)
+    if results:
+        totals = [_list_totals(result, labels) for result in results]
+        lines += ["<h2>Participants</h2>", _draw_sheet('id="participants"', headings, totals)]
+    if results and columns:
+        lines += [f"<h2>Answers</h2><p>{LEGEND}</p>", *_draw_answers(labels, columns)]
+    if columns:
+        lines.append("<h2>Questions</h2>")
+    for number, column in enumerate(columns, 1):
+        lines.append(f"<section><h3>{number}. {escape(column.title)}</h3>{column.votes_html}</section>")
+    return "\n".join([*lines, "</html>"])
 
 
-def _get_answer(question: ClassQuestion, node: int) -> str:
-    vote = question.votes.get(node)
-    return "" if vote is None or question.is_anonymous else question.answers[vote]
+def _summarise(room: Classroom, world: World, people: int) -> str:
+    today = date.today()
+    possible = len(room.questions.get_scores().questions)
+    ended_us = find_game_end(world)
+    sentences = [
+        f"Report of {today.day} {today:%B %Y}.",
+        f"{plural(people, 'participant')}.",
+        describe_class_score(room),
+        "Each is worth one point, however often it was asked." if people and possible > 1 else "",
+        "" if ended_us is None else describe_winner(world, ended_us),
+    ]
+    return " ".join(filter(None, sentences))
 
 
-def _mark_vote(question: ClassQuestion, node: int, *, has_point: bool) -> str:
-    if question.is_anonymous:
-        return ""
-    vote = question.votes.get(node)
-    if vote is None:
-        return "–"
-    return f"{LETTERS[vote]} ✓" if has_point and vote == question.right else LETTERS[vote]
+def _draw_answers(labels: dict[str, str], columns: Sequence[_Column]) -> Iterator[str]:
+    for start in range(0, len(columns), COLUMNS_PER_TABLE):
+        shown = columns[start : start + COLUMNS_PER_TABLE]
+        numbers = [str(start + offset + 1) for offset in range(len(shown))]
+        rows = []
+        for student, label in labels.items():
+            rows.append([label, *(column.marks.get(student, column.blank) for column in shown)])
+        yield _draw_sheet('class="answers"', ["Name", *numbers], rows)
+
+
+def _draw_sheet(attribute: str, headings: list[str], rows: list[list[str]]) -> str:
+    head = f"<thead>{_draw_row(headings, tag='th')}</thead>"
+    return "\n".join([f'<div class="sheet"><table {attribute}>{head}', *map(_draw_row, rows), "</table></div>"])
 
 
 def _draw_row(cells: list[str], tag: str = "td") -> str:
@@ -122,21 +206,19 @@ def _draw_bar(count: int, total: int) -> str:
     return f'<td><meter value="{count}" max="{total}"></meter> {count}</td>'
 
 
-def _draw_step(step: FirstVote, number: int) -> str:
-    counts = {"Right ✓": step.right, "Wrong": step.wrong}
-    rows = [_draw_row(["First vote", "Votes"], tag="th")]
-    rows += [f"<tr><td>{name}</td>{_draw_bar(count, sum(counts.values()))}</tr>" for name, count in counts.items()]
-    return f"<section><h2>{number}. {escape(step.title)}</h2><table>{''.join(rows)}</table></section>"
-
-
-def _draw_question(room: Classroom, question: ClassQuestion, number: int) -> str:
-    shown = question.show(is_teacher=True, earlier=room.questions.find_earlier(question))
+def _draw_votes(room: Classroom, asked: Round) -> str:
+    shown = room.questions.describe(asked, is_teacher=True)
     columns = {"Before": shown.before, "After": shown.counts} if shown.before else {"Votes": shown.counts}
     rows = [_draw_row(["Answer", *columns], tag="th")]
-    for index, answer in enumerate(question.answers):
-        mark = " ✓" if index == question.right else ""
-        bars = [_draw_bar(counts[index], sum(counts)) for counts in filter(None, columns.values())]
-        rows.append(f"<tr><td>{LETTERS[index]}: {escape(answer)}{mark}</td>{''.join(bars)}</tr>")
-    changed = "" if shown.changed is None else f"{plural(shown.changed, 'person', 'people')} chose another answer."
-    remarks = escape(f"{shown.reveal} {changed}".strip())
-    return f"<section><h2>{number}. {escape(question.ask)}</h2><table>{''.join(rows)}</table><p>{remarks}</p></section>"
+    for choice, text in enumerate(asked.choices):
+        mark = " ✓" if choice == asked.right else ""
+        bars = [_draw_bar(counts[choice], sum(counts)) for counts in filter(None, columns.values())]
+        rows.append(f"<tr><td>{_get_letter(choice)}: {escape(text)}{mark}</td>{''.join(bars)}</tr>")
+    remarks = [shown.reveal]
+    if shown.changed is not None:
+        remarks.append(f"{plural(shown.changed, 'person', 'people')} chose another answer.")
+    if asked.is_anonymous:
+        remarks.append("This poll is anonymous and gives no points.")
+    elif not asked.has_right_answer:
+        remarks.append("No right answer was revealed, so this round gives no points.")
+    return f"<table>{''.join(rows)}</table><p>{escape(' '.join(remarks).strip())}</p>"

@@ -16,20 +16,24 @@ from app.course.runs import get_lesson_name, get_student
 from app.run.attacks import describe_attack, get_beginning
 from app.run.classes.poll_voters import PollVoters
 from app.run.classes.record import ClassRecord
+from app.run.classes.rounds import Round
+from app.run.classes.students import Removal, Student
 from app.run.commands.given_commands import iter_commands
 from app.run.saves.last_run import CLASS_NODES, continue_document
 from app.run.saves.saved_classes import grow, name_serve
 from app.run.session import Session
 from app.server.authentication import Authenticator
 from app.server.classroom.bait import Bait, Drill
-from app.server.classroom.controls import Absentee, Controls, SavedClass
+from app.server.classroom.controls import Controls, SavedClass
 from app.server.classroom.keeping import RecordKeeper
 from app.server.classroom.lessons import LessonFollower, LessonNotes, needs_seats
 from app.server.classroom.members import Members, seat_members
 from app.server.classroom.mining import MiningGame
+from app.server.classroom.names import are_confusable
 from app.server.classroom.pools import PoolNotes
 from app.server.classroom.progress import ClassProgress
-from app.server.classroom.questions import ClassQuestion, ClassQuestions
+from app.server.classroom.questions import ClassQuestions
+from app.server.classroom.roster import Roster
 from app.server.host import SessionHost
 from chain.errors import ChainroomError, CommandRefused
 from chain.replay import Bookmark
@@ -48,19 +52,6 @@ RELEASED_UNDONE: Final = "The undone run ended at "
 """Up to 0.4.0, this note said so instead."""
 T = TypeVar("T")
 M = TypeVar("M", bound=BaseModel)
-
-
-class KeptAnswers(BaseModel):
-    """What someone who has left had answered, except in polls."""
-
-    questions: dict[int, int]
-    steps: dict[str, bool]
-
-
-class KeptNotes(BaseModel):
-    """The answers that wait for their owners' return, by the names that these joined with."""
-
-    answers: dict[str, KeptAnswers] = {}
 
 
 def _has_undone(bookmark: Bookmark, end_us: int) -> bool:
@@ -99,19 +90,21 @@ class Classroom:
         self.refused: dict[int, str] = {}
         """Why each owner's last action was refused."""
         self._known: tuple[object, dict[object, Any]] = (None, {})
-        self.questions = ClassQuestions(record.question, record.closed_questions)
+        self.questions = ClassQuestions(record, self.keeper.clock)
         host.session.speed = record.speed or host.session.speed
         self.id = record.id
         """Identifies the class in ``serve --class --resume``."""
         self.poll_voters = PollVoters(host.saves.directory, self.id)
-        self.questions.restore_poll_voters(self.poll_voters.stored)
         self._parts: dict[str, BaseModel] = {}
         self.controls = self.keep("controls", Controls)
         self.drill = self.keep("drill", Drill)
-        self.members = Members(host, self._access, record, self.controls)
         if self.keeper.is_saved:
-            seat_members(host.session, record.members)
-        self.mining = MiningGame(host, self.members, self.keep("pools", PoolNotes))
+            seat_members(host.session, record.students)
+        self.roster = Roster(host, record.students, self.keeper.clock)
+        self.members = Members(host, self._access, record, self.controls, self.roster)
+        seated = {node: student.id for node, student in self.roster.get_seated().items()}
+        self.questions.restore_poll_voters(self.poll_voters.stored, seated)
+        self.mining = MiningGame(host, self.members.accounts, self.keep("pools", PoolNotes))
         self.codes = self.members.codes
         self.lessons = LessonFollower(host, self.keep("lesson", LessonNotes))
         self.keeper.follow(self._build_record)
@@ -120,7 +113,7 @@ class Classroom:
         self._follow()
 
     @property
-    def question(self) -> ClassQuestion | None:
+    def question(self) -> Round | None:
         """The question that the pages show."""
         return self.questions.current
 
@@ -140,11 +133,10 @@ class Classroom:
         present = {node for node in owners if self.seen_s.get(node, self._loaded_s) > since_s}
         if self.bait is not None:
             present.update(node for node, owner in owners.items() if owner.address in self.bait.answers)
-        if self.question is not None:
-            present.update(self.question.list_voters())
+        voters = self.questions.list_voters()
         if get_lesson_name(self.host.session.simulation) and not self.lessons.notes.vote.is_played:
-            present.update(self.lessons.notes.vote.ballots)
-        return present & owners.keys()
+            voters.update(self.lessons.notes.vote.ballots)
+        return present | {node for node, student in self.roster.get_seated().items() if student.id in voters}
 
     def keep(self, name: str, model: type[M]) -> M:
         """Return the part of the record with this name: always the same object, at first with the model's defaults.
@@ -181,8 +173,9 @@ class Classroom:
             record,
             speed=self.host.session.speed,
             parts=record.parts | parts,
+            students=self.roster.list_all(),
+            wallets=sorted(self.members.accounts.wallets),
             **self.questions.build_notes(),
-            **self.members.build_notes(),
         )
 
     def name_command(self, *more: str) -> str:
@@ -221,20 +214,13 @@ class Classroom:
         """Compute the results of ``share`` anew, after a change that is not part of the run."""
         self._known = None, {}
 
-    async def remove(self, node: int, listed_in: list[Absentee] | None = None) -> None:
-        """Remove a participant, whose node keeps running. Raises CommandRefused.
-
-        ``listed_in`` is ``controls.banned`` for a ban, and ``controls.left`` for someone who leaves.
-        """
+    async def unseat(self, node: int, removal: Removal | None = None) -> None:
+        """Let a student leave, or remove or ban them. Their answers to closed rounds stay. Raises CommandRefused."""
         await self.host.settle()
-        person = self.members.remove(node)
-        if listed_in is not None:
-            listed_in.append(person)
-        if listed_in is not self.controls.left:
-            self.codes.withdraw(person.name)
-        answers = KeptAnswers(questions=self.questions.forget(node), steps=self.lessons.notes.forget(node))
-        if listed_in is self.controls.left:
-            self.keep("kept", KeptNotes).answers[person.first_name] = answers
+        student = self.members.unseat(node, removal)
+        if removal is not None:
+            self.questions.drop_open_vote(student.id)
+            self.lessons.notes.drop_ballots(student.id)
         self.mining.forget(node)
         for known in (self.seen_s, self.refused):
             known.pop(node, None)
@@ -242,17 +228,27 @@ class Classroom:
             self.shown = None
         await self.host.store()
 
-    def welcome(self, node: int) -> None:
-        """Note that a node's owner has joined. Someone who had left gets their answers back, like their coins."""
-        self.seen_s[node] = time.monotonic()
-        first_name = self.members.get_first_names()[self.host.world.tables.owners[node].address]
-        if answers := self.keep("kept", KeptNotes).answers.pop(first_name, None):
-            self.questions.restore(node, answers.questions)
-            self.lessons.notes.restore(node, answers.steps)
+    def list_earlier(self) -> dict[str, list[Student]]:
+        """Return, by the id of each student who is present, the absent ones of the same name who have answers."""
+        absent = self.roster.select("left", "removed")
+        respondents = self.questions.list_respondents() if absent else set()
+        absent = [student for student in absent if student.id in respondents]
+        present = self.roster.get_seated().values()
+        return {one.id: [other for other in absent if are_confusable(one.name, other.name)] for one in present}
 
-    async def vote(self, node: int, answer: int, ask: str = "") -> None:
-        """Answer the question, which must be ``ask`` if given. Raises CommandRefused."""
-        self.questions.vote(node, answer, ask)
+    async def restore_points(self, student_id: str, earlier_id: str) -> None:
+        """Give a student the answers of one of ``list_earlier``, who is the same person. Raises CommandRefused."""
+        earlier = next((one for one in self.list_earlier().get(student_id, ()) if one.id == earlier_id), None)
+        if earlier is None:
+            raise CommandRefused("command/name", "This student has no such earlier answers. Nothing was changed.")
+        self.roster.link(earlier, student_id)
+        self.questions.reassign(earlier_id, student_id)
+        self.lessons.notes.reassign(earlier_id, student_id)
+        await self.host.store(has_run=False)
+
+    async def vote(self, node: int, answer: int, ask: str = "", round_id: str = "") -> None:
+        """Answer the question, which must have this wording and id if they are given. Raises CommandRefused."""
+        self.questions.vote(self.roster.get(node).id, answer, ask=ask, round_id=round_id)
         self.poll_voters.store(self.questions.list_poll_voters())
         await self.host.store(has_run=False)
 
@@ -340,7 +336,7 @@ class Classroom:
     def open(self, session: Session, notice: str) -> None:
         """Continue with another run, in which all participants keep their nodes."""
         session.tag.home = self.host.session.tag.own_id
-        seat_members(session, self.members.list_all())
+        seat_members(session, self.roster.list_all())
         self._attach(session)
         self.host.open(session)
         self.mining.restart()

@@ -10,6 +10,7 @@ from app.course.catalogue import find_listed_lesson
 from app.course.runs import get_lesson_name
 from app.run.attacks.double_spend import build_staged_theft
 from app.run.attacks.war_game import PRICES, compute_scores, get_team
+from app.run.classes.rounds import Round
 from app.server.actions import HEAL_EVERYTHING, perform_action, perform_commands
 from app.server.classroom.bait import Bait
 from app.server.classroom.lessons import LeftLesson
@@ -23,7 +24,6 @@ from app.server.classroom.plans import (
     check_plan,
     parse_plan,
 )
-from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import end_lesson, resume_lesson, start_lesson
 from app.server.classroom.timetable import TimeModel, Timetable
@@ -63,8 +63,8 @@ class StageState(BaseModel):
     position: int = 0
     has_begun: bool = False
     """Whether the part at ``position`` has been set up. A crash or a refusal may come in between."""
-    questions: dict[int, int] = {}
-    """The numbers of the questions that parts have asked, by position."""
+    questions: dict[int, str] = {}
+    """The ids of the rounds that parts have asked, by position."""
     drills: dict[int, Bait] = {}
     """The drills that the class has left, by position."""
     scene: PlanScene | Literal["heading"] = "lobby"
@@ -221,6 +221,9 @@ async def go_to_part(room: Classroom, position: int, *, resumes: bool = False) -
     if plan is None or not 0 <= position < len(plan.part):
         raise Refusal("position", "The plan has no such part.")
     await _clear_stage(room)
+    left = room.lessons.left
+    if left is not None and position < left.position and not resumes:  # the plan is taught again, as after a rehearsal
+        room.lessons.left = None
     await _begin_part(room, position, resumes=resumes)
 
 
@@ -246,7 +249,8 @@ def _remember_part(room: Classroom, part: PlanPart, stage: StageState) -> None:
     if part.drill and room.bait is not None and room.bait.name == part.drill:
         stage.drills[stage.position] = room.bait
     if part.lesson and part.lesson == get_lesson_name(session.simulation):
-        room.lessons.left = LeftLesson(stage.position, session, session.is_playing, room.question)
+        round_id = "" if room.question is None else room.question.id
+        room.lessons.left = LeftLesson(stage.position, session, session.is_playing, round_id)
 
 
 async def _begin_part(room: Classroom, position: int, *, resumes: bool = False) -> None:
@@ -271,11 +275,10 @@ async def _begin_part(room: Classroom, position: int, *, resumes: bool = False) 
     await room.host.store()
 
 
-def _find_asked(room: Classroom) -> ClassQuestion | None:
+def _find_asked(room: Classroom) -> Round | None:
     """Return the question with which the current part began when the class was last in it."""
     stage = get_stage(room)
-    number = stage.questions.get(stage.position)
-    return next((question for question in room.questions.list_all() if question.number == number), None)
+    return room.questions.find(stage.questions.get(stage.position, ""))
 
 
 async def _begin_lesson(room: Classroom, name: str, *, resumes: bool) -> None:
@@ -286,24 +289,23 @@ async def _begin_lesson(room: Classroom, name: str, *, resumes: bool) -> None:
         return
     await start_lesson(room, name, _find_asked(room))
     if room.question is not None:
-        stage.questions[stage.position] = room.question.number
+        stage.questions[stage.position] = room.question.id
 
 
 def _ask(room: Classroom, part: PlanPart) -> None:
     stage = get_stage(room)
     if (asked := _find_asked(room)) is not None:
-        room.questions.reopen(asked.number)
+        stage.questions[stage.position] = room.questions.reopen(asked)
         return
-    question = ClassQuestion(
+    question = Round(
         ask=part.ask or "",
-        answers=list(part.answers or ()),
+        choices=tuple(part.answers or ()),
         why=part.reveal or "",
         limit_s=part.seconds,
         expected=None if part.right is None else part.right - 1,
         is_poll=part.right is None,
     )
-    room.questions.ask(question)
-    stage.questions[stage.position] = question.number
+    stage.questions[stage.position] = room.questions.ask(question)
 
 
 async def _begin_scene(room: Classroom, scene: PlanScene) -> None:

@@ -12,6 +12,7 @@ from app.course.lesson import Lesson, Question, Step, choose_rules, fill_lesson
 from app.course.runs import build_start, get_lesson_name
 from app.course.view import describe_step
 from app.course.wording import Reader
+from app.run.classes.rounds import Round, identify_question
 from app.run.saves.last_run import CLASS_NODES, continue_state
 from app.run.saves.saved_classes import find_network
 from app.run.saves.starting import build_session, read_shipped_scenario
@@ -19,7 +20,6 @@ from app.run.saves.states import list_states
 from app.run.session import Session
 from app.server.classroom.lessons import LeftLesson, has_staged_blocks, is_led_by_teacher, keeps_network
 from app.server.classroom.progress import ClassProgress
-from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
 from app.web.page_run import Values
@@ -32,32 +32,42 @@ GONE_ON: Final = "The lesson has gone on. Look at the next step."
 
 
 def _ask(room: Classroom, question: Question) -> None:
-    answers = [*question.answers]
-    room.questions.ask(
-        ClassQuestion(ask=question.ask, answers=answers, why=question.reveal, expected=question.right - 1)
-    )
+    room.questions.ask(Round(question.ask, tuple(question.answers), why=question.reveal, expected=question.right - 1))
 
 
-def find_expected(room: Classroom, question: ClassQuestion | None) -> int | None:
+def is_round_of(asked: Round | None, question: Question | None) -> bool:
+    """Return whether a round asks a lesson's question."""
+    if asked is None or question is None:
+        return False
+    return asked.question == identify_question(question.ask, question.answers)
+
+
+def _find_latest(room: Classroom, question: Question | None) -> Round | None:
+    return next((asked for asked in reversed(room.questions.list_all()) if is_round_of(asked, question)), None)
+
+
+def find_expected(room: Classroom, question: Round | None) -> int | None:
     """Return the index of a question's right answer, if a plan or a lesson names it."""
     progress = room.get_progress()
     if question is None:
         return None
     if question.expected is None and progress is not None:  # earlier releases didn't save it
         known = filter(None, (progress.lesson.question, progress.lesson.review))
-        return next((own.right - 1 for own in known if own.ask == question.ask), None)
+        same = (own for own in known if own.ask == question.ask and tuple(own.answers) == question.choices)
+        return next((own.right - 1 for own in same), None)
     return question.expected
 
 
-def is_guess(question: ClassQuestion, lesson: Lesson) -> bool:
+def is_guess(question: Round, lesson: Lesson) -> bool:
     """Return whether a question is the one with which a lesson begins."""
-    return lesson.question is not None and question.ask == lesson.question.ask
+    return is_round_of(question, lesson.question)
 
 
-def find_asked(room: Classroom, lesson: Lesson) -> tuple[ClassQuestion | None, ClassQuestion | None]:
+def find_asked(room: Classroom, lesson: Lesson) -> tuple[Round | None, Round | None]:
     """Return the lesson's guess and the review that followed it, as far as they have been asked."""
-    guess, review = (room.questions.find_latest(own.ask) if own else None for own in (lesson.question, lesson.review))
-    is_outdated = guess is not None and review is not None and review.number < guess.number
+    guess = _find_latest(room, lesson.question)
+    review = _find_latest(room, lesson.review)
+    is_outdated = guess is not None and review is not None and review.asked_ms < guess.asked_ms
     return guess, None if is_outdated else review
 
 
@@ -71,7 +81,7 @@ def is_guess_in_background(room: Classroom) -> bool:
     return has_begun and is_guess(question, progress.lesson)
 
 
-async def start_lesson(room: Classroom, name: str, asked: ClassQuestion | None = None) -> None:
+async def start_lesson(room: Classroom, name: str, asked: Round | None = None) -> None:
     """Start a lesson for the class, with the clock paused. ``asked`` is its guess from before. Raises MissingFile."""
     people = room.host.world.seat_count
     lesson = find_listed_lesson(name)
@@ -93,7 +103,7 @@ async def start_lesson(room: Classroom, name: str, asked: ClassQuestion | None =
     room.lessons.own = left if is_own else room.lessons.own
     room.lessons.left = None
     if asked is not None:
-        room.questions.reopen(asked.number)
+        room.questions.reopen(asked)
     elif guess := fill_lesson(lesson, simulation.seed, Reader.CLASS).question:
         _ask(room, guess)
     await room.host.store()
@@ -106,8 +116,8 @@ async def resume_lesson(room: Classroom, left: LeftLesson) -> None:
     left.session.go_live()
     left.session.is_playing = left.is_playing
     room.open(left.session, "The lesson goes on. You get your own coins back when it ends.")
-    if left.question is not None:
-        room.questions.reopen(left.question.number)
+    if room.questions.find(left.round_id) is not None:
+        room.questions.display(left.round_id)
 
 
 async def load_own_run(room: Classroom) -> Session:
@@ -243,7 +253,7 @@ async def retry_step(room: Classroom) -> None:
     await room.host.store()
 
 
-async def ask_review(room: Classroom, asked: ClassQuestion | None = None) -> None:
+async def ask_review(room: Classroom, asked: Round | None = None) -> None:
     """Ask the lesson's review question, or return to it if it has been ``asked``. Raises ChainroomError."""
     progress = room.get_progress()
     if progress is None or not progress.is_done or (review := progress.lesson.review) is None:
@@ -252,5 +262,5 @@ async def ask_review(room: Classroom, asked: ClassQuestion | None = None) -> Non
     if asked is None:
         _ask(room, review)
     else:
-        room.questions.reopen(asked.number)
+        room.questions.reopen(asked)
     await room.host.store()

@@ -84,8 +84,8 @@ def describe_vote(room: Classroom, node: int | None = None, *, is_teacher: bool 
     seen = VoteModel(number=vote.number, voted=vote.count().total(), is_shown=is_shown(room, decision))
     seen.is_closed = vote.is_closed
     seen.is_by_hands = is_by_hands(room)
-    if node in vote.ballots:
-        seen.own = name_answer(decision.step, vote.ballots[node], is_brief=True)
+    if node is not None and (ballot := vote.ballots.get(room.roster.get(node).id)):
+        seen.own = name_answer(decision.step, ballot, is_brief=True)
     candidates = list_lettered(room, decision) if node is None else []
     seen.marks = _mark_candidates(decision, candidates)
     if not (seen.is_shown or is_teacher):

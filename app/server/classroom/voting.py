@@ -1,6 +1,7 @@
 """Holds the vote on each decision of a lesson: ballots and hands come in, the vote closes, and a choice is played."""
 
 import secrets
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Final, NamedTuple
@@ -9,7 +10,9 @@ from app.course.driver import LessonRun
 from app.course.gestures import list_figures
 from app.course.lesson import Step, Values
 from app.figures.model import Control, Drag
-from app.server.classroom.ballots import Answer, Candidate, ClassChoice, FirstVote, StepVote, read_answer, to_entries
+from app.run.classes import rounds
+from app.run.work import name_part
+from app.server.classroom.ballots import Answer, Candidate, ClassChoice, StepVote, read_answer, to_entries
 from app.server.classroom.lettering import letter_candidates
 from app.server.classroom.progress import ClassProgress
 from app.server.classroom.room import Classroom
@@ -46,12 +49,15 @@ def find_decision(room: Classroom) -> Decision | None:
     notes = room.lessons.notes
     if notes.vote.step != progress.number or notes.vote.is_played or not _fits(notes.vote, step):
         notes.begin_vote(progress.number)
+    if not notes.vote.is_closed:
+        seated = {student.id for student in room.roster.get_seated().values()}
+        notes.vote.absent = sorted(notes.vote.ballots.keys() - seated)
     return Decision(step, notes.vote, progress, driver)
 
 
 def _fits(vote: StepVote, step: Step) -> bool:
     """Return whether a vote's answers are still possible: the lesson's file may have been edited during a break."""
-    answers = [*vote.count(), *([vote.ruling.answer] if vote.ruling else [])]
+    answers = [*vote.count(), *vote.ballots.values(), *([vote.ruling.answer] if vote.ruling else [])]
     answers += [candidate.answer for candidate in vote.candidates or ()]
     return all(len(answer) == len(step.input) and step.is_complete(to_entries(step, answer)) for answer in answers)
 
@@ -77,11 +83,11 @@ def list_lettered(room: Classroom, decision: Decision) -> list[Candidate]:
     return (vote.candidates or []) if is_by_hands(room) or vote.hands else []
 
 
-def cast_ballot(decision: Decision, node: int, entries: Values) -> None:
+def cast_ballot(decision: Decision, student: str, entries: Values) -> None:
     """Count a participant's answer in place of their earlier one. Raises InvalidInput."""
     if decision.vote.is_closed:
         raise Refusal("moment", OVER)
-    decision.vote.ballots[node] = read_answer(decision.step, entries)
+    decision.vote.ballots[student] = read_answer(decision.step, entries)
 
 
 def set_hands(decision: Decision, entries: Values, count: int) -> None:
@@ -96,37 +102,41 @@ def set_hands(decision: Decision, entries: Values, count: int) -> None:
 
 
 def close_vote(room: Classroom, decision: Decision) -> None:
-    """Take no more ballots. Those of a step's first vote count for the podium."""
-    decision.vote.is_closed = True
-    first_votes = room.lessons.notes.first_votes
-    name = f"{decision.progress.lesson.name} {decision.vote.step}"
-    if name not in first_votes:
-        first_votes[name] = _judge(decision)
-
-
-def _judge(decision: Decision) -> FirstVote | None:
-    right = _find_right(decision)
-    if right is None:
-        return None
-    counts = decision.vote.count()
-    right_votes = sum(counts[answer] for answer in right)
-    return FirstVote(
-        title=f"{decision.progress.lesson.title}, step {decision.vote.step}",
-        verdicts={node: answer in right for node, answer in decision.vote.ballots.items()},
-        right=right_votes,
-        wrong=counts.total() - right_votes,
+    """Take no more ballots, and record the vote if it can score."""
+    vote = decision.vote
+    vote.is_closed = True
+    step = f"{decision.progress.lesson.name} {vote.step}"
+    teaching = room.host.session.tag.family
+    earlier = room.questions.list_steps(step, teaching)
+    if any(asked.answers for asked in earlier) or (earlier and not vote.ballots):
+        return  # it can't score, and judging may take seconds
+    if (right := _find_right(decision)) is None:
+        return
+    hands = Counter[int]()
+    for answer, count in vote.hands:
+        hands[int(answer not in right)] += count
+    judged = rounds.Round(
+        ask=f"{decision.progress.lesson.title}, step {vote.step}",
+        choices=rounds.VERDICTS,
+        id=name_part("step", (teaching, step, vote.number)),  # the same on two computers that close one vote
+        right=0,
+        answers=tuple(rounds.Answer(student, int(answer not in right)) for student, answer in vote.ballots.items()),
+        hands=dict(hands),
+        step=step,
+        teaching=teaching,
     )
+    room.questions.add_step(judged)
 
 
 def _find_right(decision: Decision) -> set[Answer] | None:
     """Return the right answers, if every ballot can be judged. Most steps would have to be run once for each."""
     step, vote, progress, driver = decision
     now_us = driver.session.now_us
-    if step.practice or not vote.count():
+    answers = dict.fromkeys([*vote.ballots.values(), *vote.count()])
+    if step.practice or not answers:
         return None
     with suppress(ChainroomError), limit_work(JUDGING_WORK, "too many answers to judge"):
         if step.is_puzzle:
-            answers = vote.count()
             return {answer for answer in answers if progress.solves(driver.world, now_us, to_entries(step, answer))}
         if step.is_either_or:
             return {read_answer(step, progress.build_solution(driver.world, now_us))}

@@ -120,7 +120,7 @@ def describe_person(room: Classroom, node: int) -> dict[str, Any]:
 
 
 def describe_all(room: Classroom, node: int | None = None, *, is_teacher: bool = False) -> dict[str, Any]:
-    question = room.questions.show(node, is_teacher=is_teacher)
+    question = room.questions.show("" if node is None else room.roster.get(node).id, is_teacher=is_teacher)
     host = room.host
     about: dict[str, Any] = {"is_playing": host.is_playing, "speed": host.session.speed, "question": question}
     progress = room.get_progress()

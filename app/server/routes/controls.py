@@ -14,6 +14,7 @@ from app.base.storage.errors import StorageError
 from app.base.storage.list_table import parse_table
 from app.course.homework.class_list import find_students
 from app.run.address_holders import Holders
+from app.run.classes.students import Removal
 from app.server.authentication import is_teacher
 from app.server.classroom.controls import MAX_CLASS_NAME, Naming, SavedClass, tidy_class_name
 from app.server.classroom.lifecycle import set_ended
@@ -80,8 +81,8 @@ def _describe(room: Classroom) -> ControlsModel:
         is_locked=settings.is_locked,
         has_messages=settings.has_messages,
         code=room.codes.compute(),
-        banned=[person.name for person in settings.banned],
-        left={person.name: room.codes.compute(person.name) for person in settings.left},
+        banned=[student.name for student in room.roster.select("banned")],
+        left={student.name: room.codes.compute(student.code_name) for student in room.roster.select("left")},
     )
 
 
@@ -147,10 +148,10 @@ async def decide_names(
 @controls.get("/codes", dependencies=is_teacher)
 async def list_slips(room: Room, connection: HTTPConnection) -> list[SlipModel]:
     """Return the personal codes of all students, also of those who have left by themselves."""
-    people = (*room.host.world.tables.owners.values(), *room.controls.left)
     slips = []
-    for name in sorted((person.name for person in people), key=str.casefold):
-        code = room.codes.compute(name)
+    for student in sorted(room.roster.select("present", "left"), key=lambda student: student.name.casefold()):
+        name = student.name
+        code = room.codes.compute(student.code_name)
         link = f"{get_url(room, connection)}/#{urlencode({'code': code, 'name': name})}"
         slips.append(SlipModel(name=name, code=code, picture=draw_code(link)))
         await asyncio.sleep(0)  # the class goes on meanwhile
@@ -160,7 +161,7 @@ async def list_slips(room: Room, connection: HTTPConnection) -> list[SlipModel]:
 @controls.get("/me/code")
 async def get_own_code(room: Room, node: Own) -> str:
     """Return your personal code, with which you can join again on another device or at another address."""
-    return room.codes.compute(room.host.world.tables.owners[node].name)
+    return room.codes.compute(room.roster.get(node).code_name)
 
 
 @controls.post("/code", dependencies=is_teacher)
@@ -174,14 +175,16 @@ async def change_code(room: Room) -> ControlsModel:
 @controls.post("/participants/{node}/ban", dependencies=is_teacher)
 async def ban(room: Room, node: Annotated[int, Path(ge=0)]) -> ControlsModel:
     """Remove a participant, and keep their device and name from joining again."""
-    await room.remove(node, listed_in=room.controls.banned)
+    await room.unseat(node, Removal.BANNED)
     return _describe(room)
 
 
 @controls.delete("/bans", dependencies=is_teacher)
 async def lift_ban(room: Room, name: Annotated[Short, Body(embed=True)]) -> ControlsModel:
     """Let one of `banned` join again."""
-    room.controls.banned = [person for person in room.controls.banned if person.name != name]
+    for student in room.roster.select("banned"):
+        if student.name == name:
+            room.roster.lift_ban(student)
     await room.host.store()
     return _describe(room)
 
@@ -191,7 +194,7 @@ async def list_messages(room: Room) -> list[MessageModel]:
     """Return the latest messages in students' payments, newest first."""
     world = room.host.world
     holders = Holders(world)
-    names = room.members.get_first_names()
+    names = room.roster.get_key_names() | {student.address: student.name for student in room.roster.list_all()}
     commands = (entry.command for entry in reversed(room.host.session.simulation.log))
     sent = (decode_transaction(command.transaction) for command in commands if isinstance(command, SubmitTransaction))
     payments = (

@@ -1,5 +1,6 @@
 """Routes for those who have no token yet: how to join a class, and joining it."""
 
+import time
 from typing import Annotated
 
 from fastapi import APIRouter, Body, Depends
@@ -57,7 +58,7 @@ async def join(
     access: Authenticator = connection.app.state.access
     own = decode_address(address) if address else None
     node = await room.members.join(code, name, own, machine, device)
-    room.welcome(node)
+    room.seen_s[node] = time.monotonic()
     return access.issue("participant", room.members.get_ticket(node))
 
 
@@ -71,3 +72,9 @@ async def check(room: Room, machine: Sender, code: Short, name: Text = "", devic
 async def list_names(room: Room, machine: Sender, code: Annotated[Short, Body(embed=True)]) -> list[str]:
     """Return the names of the class list that can still be picked."""
     return room.members.offer_names(code, machine)
+
+
+@joining.post("/returning")
+async def list_returning(room: Room, device: Annotated[Short, Body(embed=True)]) -> list[str]:
+    """Return the names of absent students who last joined with this `device`, and can return on it."""
+    return room.members.list_returning(device)

@@ -30,6 +30,12 @@ async def begin_class(room: Room, name: Annotated[str, Body(embed=True, max_leng
         return room.members.issue_teacher_token()
 
 
+@classes.get("/saves", dependencies=is_teacher)
+async def list_class_saves(room: Room) -> list[str]:
+    """Return the named saves that would be deleted with the class."""
+    return await lifecycle.list_named_saves(room)
+
+
 @classes.delete("", dependencies=is_teacher)
 async def delete_class(room: Room, class_id: ClassId) -> str:
     """Delete the class with all its files. An empty class takes its place; return its teacher's token."""

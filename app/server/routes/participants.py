@@ -173,10 +173,10 @@ async def get_own(room: Room, own: Own) -> OwnModel:
 async def leave(room: Room, node: Own) -> str:
     """Leave the class, which ends your token. Return your personal code.
 
-    Your coins wait for you: join again with the same name and `device`, or on another device with that code.
+    You keep your points and coins. Join again with the same name and `device`, or on another device with that code.
     """
-    code = room.codes.compute(room.host.world.tables.owners[node].name)
-    await room.remove(node, listed_in=room.controls.left)
+    code = room.codes.compute(room.roster.get(node).code_name)
+    await room.unseat(node)
     return code
 
 
@@ -330,7 +330,7 @@ async def _send(room: Classroom, node: int, action: Action, since: int | None, g
         return
     room.controls.check_message(action)
     world = room.host.world
-    signer = room.members.get_owner_signer(node)
+    signer = room.members.accounts.get_owner_signer(node)
     open_records = world.transactions.open.values()
     waiting = [record.signed.transaction for record in open_records if record.signed.sender == signer.address]
     if len(waiting) >= MAX_UNDER_WAY:
@@ -372,7 +372,7 @@ async def call(room: Room, node: Own, text: Annotated[str, Body(max_length=200)]
 async def _send_call(room: Classroom, node: int, text: str, since: int | None) -> None:
     world = room.host.world
     with _note_refusal(room, node):
-        action = build_contract_action(world, room.members.get_owner_signer(node).address, text)
+        action = build_contract_action(world, room.members.accounts.get_owner_signer(node).address, text)
         await _send(room, node, action, since, world.setup.ledger.gas_limit // 2)
 
 
@@ -462,9 +462,10 @@ async def vote(
     node: Own,
     answer: Annotated[int, Body(strict=True, ge=0, lt=4)],
     question: Annotated[str, Body(max_length=1000)] = "",
+    round_id: Annotated[str, Body(alias="id", max_length=120)] = "",
 ) -> None:
     """Answer the question. You can change your answer until the right one is revealed.
 
-    With the text of the `question`, the answer is refused if the teacher has just asked another one.
+    With the `id` or the text of the `question`, the answer is refused if the teacher has just asked another one.
     """
-    await room.vote(node, answer, question)
+    await room.vote(node, answer, question, round_id)

@@ -45,7 +45,7 @@ async def preview(room: Room, node: Own, to: Text = "", amount: Text = "", text:
     """Say what a payment (`to`, `amount`) or one of the lesson's `calls` (`text`) would do. Nothing is sent."""
     await room.host.settle()
     world = room.host.world
-    signer = room.members.get_owner_signer(node)
+    signer = room.members.accounts.get_owner_signer(node)
     holders = Holders(world)
     action: Action
     if text:

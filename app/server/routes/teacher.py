@@ -10,6 +10,8 @@ from starlette.requests import HTTPConnection
 from app.course.catalogue import find_names, iter_lessons
 from app.course.forms import StepFormModel
 from app.run.blocks.heads import get_canonical
+from app.run.classes.rounds import Round
+from app.run.classes.students import Removal, Status, Student
 from app.run.protocols.presentation import get_hash_rate
 from app.run.session import SPEEDS
 from app.server.actions import list_menu, name_action
@@ -51,9 +53,20 @@ AWAY_S: Final = 20
 """Seconds without a request after which a participant's page counts as closed."""
 
 
+class EarlierModel(BaseModel):
+    """An absent student who has answers, and may be the same person as a participant of that name."""
+
+    id: str
+    name: str
+    status: Status
+    right: int = Field(description="Right answers.")
+
+
 class ParticipantModel(PersonModel):
     """A participant as seen by the teacher."""
 
+    id: str = Field(description="Identifies the student, whatever their name or node.")
+    earlier: list[EarlierModel]
     code: str = Field(description="Lets this person join again on another device.")
     away_s: int | None = Field(description="Seconds since the last request; null: none yet.")
     hash_rate: int = Field(description="Hashes per second.")
@@ -104,17 +117,19 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
     """Return the state of the class and its participants."""
     participants = []
     teams = pages.list_teams(room.host.world, room.host.now_us)
-    for node, owner in sorted(room.host.world.tables.owners.items()):
+    earlier = room.list_earlier()
+    for node, student in sorted(room.roster.get_seated().items()):
         away_s = round(time.monotonic() - room.seen_s[node]) if node in room.seen_s else None
         about = describe_person(room, node)
         trouble = _find_trouble(room, node, about["height"], away_s)
-        about |= {"code": room.codes.compute(owner.name), "hash_rate": get_hash_rate(room.host.world, node)}
+        about |= {"code": room.codes.compute(student.code_name), "hash_rate": get_hash_rate(room.host.world, node)}
         about |= {"team": teams[node], "has_done": node in room.share(find_done)}
+        about |= {"id": student.id, "earlier": [_describe_earlier(room, other) for other in earlier[student.id]]}
         participants.append(ParticipantModel(**about, away_s=away_s, trouble=trouble))
     guide = None
     if (progress := room.get_progress()) is not None:
         review = progress.lesson.review
-        is_reviewed = review is not None and room.question is not None and room.question.ask == review.ask
+        is_reviewed = steps.is_round_of(room.question, review)
         question = review if review and is_reviewed else progress.lesson.question
         notes = [*progress.lesson.notes]
         actions = room.lessons.list_actions()
@@ -145,18 +160,25 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
         "board": describe_board(room),
         "plan": describe_outline(room),
         "next": describe_next(room),
-        "asked": [question.show(is_teacher=True) for question in room.questions.list_all()],
+        "asked": [
+            room.questions.describe(asked, is_teacher=True, compares=False) for asked in room.questions.list_all()
+        ],
         "expected": find_expected(room, room.question),
     }
     about["warnings"] = [text for text in (room.host.problem, room.host.hold, room.explain_full()) if text]
     return ClassModel(**about, participants=participants)
 
 
+def _describe_earlier(room: Classroom, student: Student) -> EarlierModel:
+    right = room.questions.get_scores().points[student.id]
+    return EarlierModel(id=student.id, name=student.name, status=student.status, right=right)
+
+
 def _find_trouble(room: Classroom, node: int, height: int, away_s: int | None) -> str:
     """Return why a participant may need help, or an empty string."""
     world = room.host.world
     question = room.question
-    if room.members.lacks_key(world.tables.owners[node]):
+    if room.members.accounts.lacks_key(room.roster.get(node)):
         return "The key is missing. Joining again with the “code to rejoin” gives a new account."
     has_own_node = not world.setup.seats  # a lesson that stops its nodes is no trouble for those who only vote
     if has_own_node and not world.network.links.is_online(node, room.host.now_us):
@@ -169,7 +191,7 @@ def _find_trouble(room: Classroom, node: int, height: int, away_s: int | None) -
         return f"Last error: {room.refused[node]}"
     if question is None or question.is_poll:  # beside the counts, it would give each vote away
         return ""
-    is_asked = question.right is None and node not in question.list_voters()
+    is_asked = question.right is None and room.roster.get(node).id not in room.questions.list_voters()
     return "Has not answered yet." if is_asked else ""
 
 
@@ -187,14 +209,20 @@ async def list_choices() -> dict[str, list[tuple[str, str, str]]]:
 
 @teacher.patch("/participants/{node}", dependencies=is_teacher)
 async def rename(room: Room, node: Annotated[int, Path(ge=0)], name: Annotated[Short, Body(embed=True)]) -> None:
-    """Rename a participant, who keeps coins, payments and page."""
+    """Rename a participant, who keeps points, coins, payments and page."""
     await room.members.rename(node, name)
 
 
 @teacher.delete("/participants/{node}", dependencies=is_teacher)
 async def remove(room: Room, node: Annotated[int, Path(ge=0)]) -> None:
-    """Remove a participant. The node keeps running."""
-    await room.remove(node)
+    """Remove a participant. The node keeps running, and their answers stay in the report."""
+    await room.unseat(node, Removal.MAY_RETURN)
+
+
+@teacher.post("/students/{student}/points", dependencies=is_teacher)
+async def restore_points(room: Room, student: str, earlier: Annotated[Short, Body(embed=True)]) -> None:
+    """Confirm that a participant and one of their `earlier` students are the same person. Both are given by `id`."""
+    await room.restore_points(student, earlier)
 
 
 @teacher.post("/clock", dependencies=is_teacher)
@@ -295,7 +323,7 @@ async def ask(
     """
     if not 2 <= len(answers) <= 4 or not all(1 <= len(answer) <= 120 for answer in answers):
         raise Refusal("answers", "Enter two to four answers of up to 120 letters, one per line.")
-    room.questions.ask(ClassQuestion(ask=ask, answers=answers, limit_s=seconds, is_poll=is_poll))
+    room.questions.ask(Round(ask, tuple(answers), limit_s=seconds, is_poll=is_poll))
     await room.host.store()
 
 
@@ -308,15 +336,15 @@ async def withdraw_question(room: Room) -> None:
 
 @teacher.post("/questions/{number}/again", dependencies=is_teacher)
 async def ask_again(room: Room, number: Annotated[int, Path(ge=1)]) -> None:
-    """Ask one of `asked` again. Its votes are then compared with the earlier ones."""
-    room.questions.ask_again(number)
+    """Ask one of `asked` again. A student's new quiz answer replaces their earlier one once it is revealed."""
+    room.questions.ask_again(room.questions.get(number))
     await room.host.store()
 
 
 @teacher.post("/question/answer", dependencies=is_teacher)
 async def reveal(room: Room, right: Annotated[int, Body(embed=True, strict=True, ge=-1, lt=4)]) -> None:
     """Reveal the right answer and the votes; with -1, only the votes."""
-    if room.question is None or right >= len(room.question.answers):
+    if room.question is None or right >= len(room.question.choices):
         raise HTTPException(409, "There is no question with this answer.")
-    room.question.right = right
+    room.questions.reveal(room.question.id, right)
     await room.host.store()

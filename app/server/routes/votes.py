@@ -25,7 +25,7 @@ async def count_hands(
     room: Room, number: Annotated[int, Path(ge=1)], answer: Annotated[int, Body(strict=True)], count: Hands
 ) -> None:
     """Set how many have raised their hands for an answer. They are added to the votes from phones."""
-    room.questions.get(number).set_hands(answer, count)
+    room.questions.set_hands(room.questions.get(number), answer, count)
     await room.host.store()
 
 
@@ -41,7 +41,7 @@ async def touch_own_figure(
 @votes.put("/me/ballot")
 async def vote_on_step(room: Room, node: Own, number: VoteNumber, values: AnswerValues) -> None:
     """Vote with a value for each input of `decision_form`. You can change your vote until the votes are shown."""
-    cast_ballot(get_decision(room, number), node, values)
+    cast_ballot(get_decision(room, number), room.roster.get(node).id, values)
     await room.host.store()
 
 

@@ -79,7 +79,8 @@ async def _send_journal(socket: WebSocket, room: Classroom, node: int, grant: Gr
     journal = Journal(Path())  # only builds lines, never writes
     while room.members.is_owner(node, grant.name):  # until the teacher removes this person
         room.seen_s[node] = time.monotonic()
-        asked = room.question and room.question.show(node).model_dump_json(include=set(Asked.__struct_fields__))
+        question = room.questions.show(room.roster.get(node).id)
+        asked = question and question.model_dump_json(include=set(Asked.__struct_fields__))
         if line := journal.build_line(room.host.session, asked or ""):
             line["marks"] = hide_notes(line["bookmarks"])  # released terminals refuse bookmarks with values
             line["bookmarks"] = [bookmark for bookmark in line["marks"] if not bookmark.values]

@@ -85,7 +85,7 @@ async def test_deleting_finds_every_copy_and_spares_another_class(saves, access,
     async with open_class(saves, access, monkeypatch, ["Namesake"]) as room:
         spared = room.classroom.id
         room.tokens["teacher"] = await room.do("teacher", "POST", "/class", name="Year9b")
-        room.classroom.members.keys.add([b"k" * 32])
+        room.classroom.members.accounts.keys.add([b"k" * 32])
         await room.join("Imported", address=encode_address(Signer(b"k" * 32).address))
         for name in ("Namesake", "Zoë Müller", "Troublemaker"):
             await room.join(name)

@@ -374,7 +374,7 @@ async def test_an_export_with_keys_takes_the_present_class_from_an_older_save(mo
     flat = move_to("flat")
     call("import", tmp_path / "class.json", "--password-stdin")
     flat.open()
-    assert (flat.host.session.is_lesson, flat.classroom.members.explain_missing_keys()) == (True, "")
+    assert (flat.host.session.is_lesson, flat.classroom.members.accounts.explain_missing_keys()) == (True, "")
     await flat.teach("DELETE", "/lesson")
     assert (flat.host.session.simulation.log, await flat.read_report()) == (network, WHY | {"Cem": {}})
     await flat.stop()

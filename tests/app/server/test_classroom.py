@@ -168,7 +168,9 @@ async def test_a_participant_receives_part_of_a_batch_payment(
     assert await ana.do("/class/me/blocks") == 201
     go_on(host)
     batch = Batch((Transfer(host.world.tables.owners[1].address, COIN), Transfer(Address(bytes(20)), 2 * COIN)))
-    signed = host.world.sign_action(Classroom(host, access).members.get_signer("Ana Ruiz"), NodeId(0), batch, 60, 20)
+    signed = host.world.sign_action(
+        Classroom(host, access).members.accounts.get_signer("Ana Ruiz"), NodeId(0), batch, 60, 20
+    )
     await host.submit(SubmitTransaction(0, encode_transaction(signed)))  # as a wallet in a terminal can
     for page, words in ((ana, "◌ -3 CR"), (ben, "◌ +1 CR · Ana Ruiz")):
         assert (await page.read("/class/me"))["payments"][0] == words
@@ -536,7 +538,7 @@ async def test_after_a_restart_everybody_has_the_same_key_and_name(
     assert replay.simulation.world.tables.owners[0].name == "Ana Ruiz"
     host.session.simulation = replay.simulation
     assert (
-        Classroom(host, access).members.get_signer("Ana Ruiz").address
+        Classroom(host, access).members.accounts.get_signer("Ana Ruiz").address
         == replay.simulation.world.tables.owners[0].address
     )
 
@@ -657,7 +659,7 @@ async def test_a_renamed_pupil_keeps_everything_and_a_removed_one_can_return(
 
 
 async def test_a_run_of_twelve_nodes_grows_to_fit_the_class(host: SessionHost, access: Authenticator) -> None:
-    own = Classroom(host, access).members.get_signer("the teacher").address
+    own = Classroom(host, access).members.accounts.get_signer("the teacher").address
     await host.submit(RequestCoins(0, own, 5 * COIN))
     go_on(host, 300)
     room = Classroom(host, access)

@@ -99,7 +99,10 @@ function showLoss(error) {
 }
 
 async function loadEntrance() {
-  store.update({ entrance: await request("GET", "/join"), connection: "" });
+  const { device } = localStorage;
+  const entrance = await request("GET", "/join");
+  const returning = device ? await request("POST", "/join/returning", { device }) : [];
+  store.update({ entrance, returning, connection: "" });
 }
 
 export async function refresh() {

@@ -60,7 +60,7 @@ export function watchEntrance({ entrance, code, name }, before) {
 
 /** Leave the class, so that someone else can join on this device. */
 export async function leave(name) {
-  const question = `Leave the class? Your coins wait for you until you join again as ${name}.`;
+  const question = `Leave the class? You keep your points and coins, and can join again as ${name}.`;
   if (!(await confirmFirst(question, "Leave"))) return;
   const code = await request("DELETE", "/class/me");
   keepToken("");
@@ -82,6 +82,15 @@ function listNameFields({ entrance, freeNames, name, isWaiting }) {
     return freeNames ? [{ ...field, options: [["", "Choose…"], ...freeNames.map((free) => [free, free])] }] : [];
   }
   return [{ ...field, value: name, autocomplete: "name", maxlength: 24, required: true, readonly: isWaiting }];
+}
+
+/** A button for a student who has used this device. Nobody could type a generated name. */
+function Returning(name) {
+  const onclick = () => {
+    const { code } = byId("join").elements;
+    if (code.reportValidity()) act("join", () => join({ code: code.value, name }));
+  };
+  return h("button", { key: name, type: "button", onclick }, "Return as ", h("bdi", null, name));
 }
 
 /** @param {State} state */
@@ -121,6 +130,7 @@ export function JoinPage(state) {
       button: "Join",
       onSubmit: (values) => act("join", () => join(values)),
     },
+    state.returning.length > 0 && h("div", { id: "returning", class: "pairs" }, state.returning.map(Returning)),
     state.isWaiting && h("p", { id: "notice", role: "status" }, "Waiting for your teacher to let you in."),
     h("p", { class: "weak" }, `You get ${gift}, a key and 100 coins (CR) to play with.`),
     h("p", { class: "weak" }, "Been here before? Enter your own code to rejoin, and you get your account back."),

@@ -33,9 +33,11 @@ async function begin(controls) {
 }
 
 async function erase(controls) {
+  const saves = (await request("GET", "/class/saves")).map((name) => `“${name}”`);
   const text = [
     `Delete ${describe(controls)} for good?`,
     "All its names, payments, messages and answers are erased, with its saves and backups. This can't be undone.",
+    ...(saves.length ? [`This includes these named saves, with their captions: ${saves.join(", ")}.`] : []),
     "If you need the report, download it first.",
   ].join("\n\n");
   if (!(await confirmFirst(text, "Delete for good"))) return;

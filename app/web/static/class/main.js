@@ -81,7 +81,7 @@ function draw(state, before) {
   );
   arrange();
   if (state.dialog && !before.dialog) byId("sure").showModal();
-  if (getRole() === "teacher" && state.seen?.question?.ask !== before.seen?.question?.ask) {
+  if (getRole() === "teacher" && state.seen?.question?.id !== before.seen?.question?.id) {
     byId("conductor")?.scrollIntoView({ block: "nearest" }); // the form is far below
   }
   const isPhone = getRole() === "participant" && state.seen && before.seen;

@@ -5,6 +5,8 @@ import { Action } from "./sections.js";
 import { store } from "./state.js";
 
 const KEEP_MS = 60_000;
+const REPEATING =
+  "If you ask a quiz question again, a student's new answer replaces their old one. Students who don't answer keep their points.";
 
 /** Save a file of the server. A link can't, because it sends no token. */
 export async function download(path, name) {
@@ -28,6 +30,12 @@ export function ReportButtons(id, emphasis = "") {
   );
 }
 
+function isRepeat(later, earlier) {
+  return (
+    later.number > earlier.number && later.ask === earlier.ask && String(later.answers) === String(earlier.answers)
+  );
+}
+
 export function AskedQuestions({ asked, question }) {
   const drawQuestion = ({ number, ask, answers, counts }) =>
     h(
@@ -37,11 +45,13 @@ export function AskedQuestions({ asked, question }) {
       h("p", { class: "weak" }, answers.map((answer, index) => `${answer}: ${counts[index]}`).join(" · ")),
       Action(`again-${number}`, "Ask again", () => request("POST", `/class/questions/${number}/again`)),
     );
-  const closed = asked.filter(({ number }) => number !== question?.number);
+  const isSuperseded = (round) => !round.voted && asked.some((other) => isRepeat(other, round));
+  const closed = asked.filter((round) => round.id !== question?.id && !isSuperseded(round));
   return h(
     "section",
     { id: "asked" },
     h("h2", null, "Earlier questions, and the report"),
+    closed.length > 0 && h("p", { class: "weak" }, REPEATING),
     h("ol", null, closed.map(drawQuestion)),
     ReportButtons("report"),
   );

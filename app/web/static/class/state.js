@@ -24,6 +24,8 @@ export const store = createStore({
   entrance: null,
   /** @type {string[] | null} The names of the class list that can be picked. */
   freeNames: null,
+  /** @type {string[]} The absent students who last joined on this device. */
+  returning: [],
   /** Whether the student's name waits for the teacher. */
   isWaiting: false,
   /** The student's code to rejoin. */

@@ -34,6 +34,7 @@ const KINDS = [
   ["poll", "Opinion poll: anonymous"],
   ["quiz", "Quiz: the report has each student's answer"],
 ];
+const KIND_KEY = "question-kind";
 const WARNINGS = {
   Return:
     "Return to the moment before you went back? This restores the coins and payments of that time, and undoes those made since.",
@@ -142,6 +143,12 @@ function Network(state) {
   );
 }
 
+function explainScoring({ is_poll: isPoll, right }) {
+  if (isPoll) return "This poll is anonymous and gives no points.";
+  if (right === null) return "Press the right answer to reveal it, with all votes.";
+  return right < 0 && "This question gives no points until you press the right answer.";
+}
+
 /** @param {State} state */
 function OpenQuestion(state) {
   const room = state.seen;
@@ -150,7 +157,7 @@ function OpenQuestion(state) {
   return ClassQuestion(
     room,
     { hint: room.expected, onChoose: (index) => act("answers", () => reveal(index)) },
-    isOpen && h("p", { class: "weak" }, "Press the right answer to reveal it, with all votes."),
+    h("p", { id: "scoring", class: "weak" }, explainScoring(room.question)),
     Notice(state, "answers"),
     isOpen && Action("withdraw", "Close it without a result", () => request("DELETE", "/class/question")),
   );
@@ -214,11 +221,14 @@ async function ask(values) {
     seconds,
     is_poll: values.kind === "poll",
   });
-  byId("set").reset();
+  const form = byId("set");
+  for (const name of ["ask", "answers", "seconds"]) form.elements[name].value = "";
 }
 
 /** @param {State} state */
 function QuestionForm(state) {
+  const kind = localStorage.getItem(KIND_KEY) ?? "poll";
+  const rememberKind = ({ target }) => localStorage.setItem(KIND_KEY, target.value);
   const form = Form({
     id: "set",
     feedback: state,
@@ -226,7 +236,7 @@ function QuestionForm(state) {
     fields: [
       { name: "ask", label: "Question", maxlength: 120, required: true },
       { name: "answers", label: "Answers, one per line", tag: "textarea", rows: 3, maxlength: 480, required: true },
-      { name: "kind", label: "Kind", options: KINDS },
+      { name: "kind", label: "Kind", options: KINDS, value: kind, onchange: rememberKind },
       { name: "seconds", label: "Time", options: LIMITS },
     ],
     button: "Ask",

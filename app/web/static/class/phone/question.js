@@ -45,7 +45,7 @@ function Verdict({ own, right, is_counted: isCounted }) {
 let latestVote = Promise.resolve();
 
 function vote(question, answer) {
-  const send = () => request("POST", "/class/me/vote", { answer, question: question.ask }, AGAIN);
+  const send = () => request("POST", "/class/me/vote", { answer, id: question.id }, AGAIN);
   latestVote = latestVote.then(send, send);
   act("answers", () => latestVote);
 }
