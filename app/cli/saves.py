@@ -221,8 +221,8 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
 @click.option(
     "--network",
     type=click.Choice(["here", "file"]),
-    help="For a class that is already on this computer: whose coins and payments continue. Students and answers are "
-    "always merged. [default: the newer copy's, or here if both have changed]",
+    help="If a class's network has changed both on this computer and in the file: whose coins and payments continue. "
+    "Students and answers are always merged. [default: here]",
 )
 @password_options
 @force_option

@@ -147,7 +147,8 @@ class Joined(Audience):
         page = line["view"]["page"]
         before = session.asked
         session.asked = msgspec.json.decode(page, type=Asked) if page else None
-        if session.asked is not None and (before is None or before.ask != session.asked.ask):
+        asked = session.asked
+        if asked is not None and (before is None or (before.ask, before.answers) != (asked.ask, asked.answers)):
             self.show_notice(f"Your teacher asks a question. Press {describe_way(self, 'go.lesson')} to answer.")
 
     def _build_session(self) -> Session:

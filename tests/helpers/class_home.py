@@ -4,6 +4,7 @@ import csv
 import io
 import json
 import shutil
+from collections import Counter
 from pathlib import Path
 
 import msgspec
@@ -11,6 +12,7 @@ import msgspec
 from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.cli.served_run import ServeRequest, open_served
+from app.run.classes.record import ClassRecord
 from app.run.saves.last_run import build_document
 from app.run.saves.saving import save_session
 from app.run.tag import put_tag, read_tag
@@ -18,7 +20,28 @@ from app.server.authentication import Authenticator
 from app.server.classroom.lifecycle import invite_class
 from tests.helpers.class_client import SETTINGS, SmallClass
 
-RELEASED_KEYS = ("question", "closed_questions", "speed", "id", "opened_s", "devices", "salt", "wallets", "parts")
+
+def build_released_notes(record: ClassRecord) -> dict:
+    """Return a class as 0.7.0 stored it: with votes by node, and without the students who are absent."""
+    nodes = {student.id: student.node for student in record.members}
+    questions = {}
+    for number, asked in enumerate(record.rounds, 1):
+        votes = {nodes[student]: choice for student, choice in asked.list_votes().items() if student in nodes}
+        former = [*(asked.count_phones() - Counter(votes.values())).elements()]
+        same = {key: getattr(asked, key) for key in ("ask", "right", "expected", "is_poll", "hands")}
+        questions[asked.id] = same | {
+            "number": number,
+            "answers": asked.choices,
+            "votes": votes,
+            "former_votes": former,
+        }
+    notes = {key: getattr(record, key) for key in ("speed", "id", "opened_s", "salt", "wallets")}
+    return notes | {
+        "question": questions.pop(record.question, None),
+        "closed_questions": [*questions.values()],
+        "devices": {student.node: student.device for student in record.members},
+        "parts": {"controls": {"name": record.name, "has_own_tokens": True}},
+    }
 
 
 class ClassHome(SmallClass):
@@ -29,7 +52,7 @@ class ClassHome(SmallClass):
         super().__init__(Saves(folder, None, self.notices.append), access or Authenticator(b"s" * 32))
 
     def open(self, source: str | None = None, *, is_new: bool = False, class_id: str = "") -> None:
-        settings = SETTINGS if is_new else ()
+        settings = SETTINGS if is_new and source is None else ()
         request = ServeRequest(source, None, settings, is_class=True, is_new=is_new, class_id=class_id, is_dev=False)
         with cli.make_context("chainroom", ["--saves", str(self.saves.directory), "serve"]):
             self.serve(open_served(request, self.saves, lambda _: None))
@@ -79,8 +102,7 @@ class ClassHome(SmallClass):
 
     def save_as_released(self, name: str, folder: Path, **changes: object) -> Path:
         """Write the run into another folder as 0.7.0 did: with the class in its notes. ``changes`` go into those."""
-        record = msgspec.to_builtins(self.classroom.keeper.record, str_keys=True)
-        notes = json.dumps({key: record[key] for key in RELEASED_KEYS} | changes)
+        notes = json.dumps(build_released_notes(self.classroom.keeper.record) | changes)
         document = build_document(self.host.session)
         document["highlights"] += ({"time_us": document["end_us"], "kind": "notes", "text": notes},)
         tag = msgspec.structs.replace(read_tag(document).copy(), class_id="", class_us=None)

@@ -25,7 +25,8 @@ def match_migrated(
     tests: list[Callable[[Round, Round], bool]] = [
         lambda one, other: one.id == other.id and _may_be_same(one, other),
         _may_be_same,
-        lambda one, other: one.id == other.id and (keeps_all or _is_open_quiz(one) or _is_open_quiz(other)),
+        lambda one, other: one.id == other.id and keeps_all,
+        lambda one, other: one.id == other.id and not is_older and any(map(_is_open_quiz, (one, other))),
     ]
     free = {asked.id: asked for asked in known if asked.is_migrated}
     unmatched = {asked.id: asked for asked in arriving if asked.is_migrated}
@@ -33,7 +34,7 @@ def match_migrated(
     for test in tests:
         for asked in [*unmatched.values()]:
             if match := next((other for other in free.values() if test(asked, other)), None):
-                rounds.append(replace(asked, id=match.id))
+                rounds.append(replace(_drop_outdated(asked) if is_older else asked, id=match.id))
                 del free[match.id], unmatched[asked.id]
 
     shift = 0
@@ -46,8 +47,15 @@ def match_migrated(
     return rounds
 
 
+def _drop_outdated(asked: Round) -> Round:
+    """Return an earlier state of a round without the migrated votes that could still change."""
+    if not _is_open_quiz(asked):
+        return asked
+    return replace(asked, answers=tuple(answer for answer in asked.answers if answer.given_ms), unnamed={})
+
+
 def _is_open_quiz(asked: Round) -> bool:
-    """Its students may have voted, changed their votes or left since, so its votes prove nothing."""
+    """Return whether a quiz could still take votes at its migration, so that its copies may differ in any way."""
     return not (asked.is_anonymous or _is_final(asked))
 
 
@@ -65,11 +73,11 @@ def _may_become(earlier: Round, later: Round) -> bool:
     votes = earlier.list_votes()
     later_votes = later.list_votes()
     if not _is_final(earlier):
-        has_voters = later.is_anonymous or votes.keys() <= later_votes.keys()
+        has_voters = len(votes.keys() - later_votes.keys()) <= sum(later.unnamed.values())
         has_hands = bool(later.hands or not earlier.hands)
         return has_voters and has_hands and earlier.count_phones().total() <= later.count_phones().total()
     if later.right is None or earlier.count_phones() != later.count_phones():
         return False
     if earlier.count_phones():  # hands can be corrected, so they only decide where there is nothing else
         return all(later_votes.get(student, choice) == choice for student, choice in votes.items())
-    return bool(later.hands_ms) or Counter(earlier.hands) <= Counter(later.hands)
+    return bool(later.hands_ms) or Counter(earlier.hands) == Counter(later.hands)

@@ -39,7 +39,7 @@ async def read_position(room: Class) -> tuple[int, str, int]:
 async def click_to_podium(room: Class) -> None:
     while button := (await room.do("GET", "/class"))["next"]:
         question = room.room.question
-        if question is not None and question.right is None and not question.votes:
+        if question is not None and question.right is None and not question.answers:
             await room.do("POST", "/class/me/vote", room.students[0], answer=question.expected)
         await room.do("POST", "/class/next", key=button["key"], solves=True)
         if room.progress is not None:

@@ -3,6 +3,7 @@
 import csv
 
 import pytest_asyncio
+from msgspec.structs import replace
 
 from app.run.classes.record import read_records
 from app.run.saves.starting import read_shipped_scenario
@@ -37,7 +38,7 @@ async def read_counts(room):
 def read_recorded(saves):
     """Return the question in the class's record."""
     [record] = read_records(saves)
-    return record.question
+    return replace(record.rounds[-1], id="", asked_ms=0)
 
 
 async def test_the_record_is_the_same_whoever_has_cast_a_vote(room, saves):
@@ -45,8 +46,8 @@ async def test_the_record_is_the_same_whoever_has_cast_a_vote(room, saves):
     by_ana = read_recorded(saves)
     await room.do("POST", "/class/questions/1/again")
     await vote(room, 2, 1)
-    assert read_recorded(saves) == by_ana | {"number": 2}
-    assert by_ana["former_votes"] == [1]
+    assert read_recorded(saves) == by_ana
+    assert by_ana.unnamed == {1: 1}
     assert {person["trouble"] for person in (await room.do("GET", "/class"))["participants"]} == {""}
 
 
@@ -83,6 +84,15 @@ async def test_the_report_has_only_counts_even_if_the_teacher_calls_an_answer_ri
     assert ("Nobody" in table, '"Ana","0"' in table) == (False, True)
     head, *rows = csv.reader(table.splitlines())
     assert (head[4:], [row[4:] for row in rows]) == (["1. Whom do you trust?"], [[""]] * 3)
-    questions, _, people = (await room.send("GET", "/class/report.html")).text.partition('id="participants"')
+    people, _, questions = (await room.send("GET", "/class/report.html")).text.partition("<h2>Questions")
     assert ("B: Nobody" in questions, "✓" in people) == (True, False)
     assert ("<th><bdi>1</bdi></th>" in people, people.count("<td><bdi></bdi></td>")) == (True, 3)
+
+
+async def test_the_next_student_on_a_node_has_a_vote_and_the_one_who_returns_has_no_second(room):
+    await vote(room, 0, 1)
+    code = await room.do("DELETE", "/class/me", room.students[0])
+    await room.restart()
+    await room.join("Dara")
+    room.students[0] = await room.do("POST", "/join", code=code)
+    assert ([await vote(room, 3, 0), await vote(room, 0, 0)], await read_counts(room)) == ([200, 409], [1, 1])

@@ -1,10 +1,13 @@
 """A class has one record, and every way into the class gives all of it."""
 
+import re
+import shlex
 import shutil
 from datetime import date
 
 import httpx2
 import pytest
+from click import UsageError
 from click.testing import CliRunner
 
 from app.base.storage import encryption
@@ -20,7 +23,7 @@ from app.run.saves.states import list_states
 from app.run.tag import is_lesson
 from app.server.authentication import Authenticator, read_secret
 from app.server.classroom.lifecycle import delete_class
-from app.server.classroom.questions import ClassQuestion
+from app.server.classroom.questions import ClassQuestions
 from app.tab.merge import import_archive
 from tests.app.server.test_class_lifecycle import find_traces
 from tests.app.server.test_saved_classes import PASSWORD
@@ -341,7 +344,7 @@ async def test_who_has_voted_in_a_poll_is_in_one_file_until_the_poll_closes(home
     call("export", LAST, tmp_path / "class.json")
     files = [tmp_path / "class.json", *home.saves.directory.glob("*.class.json*")]
     texts = [path.read_text().replace("\\", "") for path in files]
-    assert [('"votes":{}' in text, '"former_voters":[]' in text) for text in texts] == [(True, True)] * 3
+    assert [('"answers"' in text, '"unnamed":{"1":1}' in text) for text in texts] == [(False, True)] * 3
     home.open()
     assert [*home.saves.directory.glob("*.voters")]
     await home.teach("DELETE", "/question")
@@ -423,7 +426,7 @@ async def test_a_class_comes_back_with_what_it_has_done_elsewhere(move_to, tmp_p
     await flat.quiz("How?", Cem=0)
     await flat.stop()
     school, said = await carry(move_to, "flat", "school", tmp_path / "class.json")
-    assert "that it has here" not in said
+    assert "Both copies" not in said
     assert school.host.session.simulation.log == flat.host.session.simulation.log
     assert await school.read_report() == WHY | {"Cem": {"How?": "yes"}}
     await school.stop()
@@ -448,9 +451,9 @@ async def test_importing_never_replaces_what_the_class_has_done_here_since(move_
         flat.wait(1)
     await flat.stop()
     school, said = await carry(move_to, "flat", "school", tmp_path / "class.json")
-    assert "that it has here" in said
-    assert "Only in the file: Eva." in said
-    assert (school.host.session.simulation.log, await school.read_report()) == (log, WHY | {"Cem": {"How?": "yes"}})
+    assert "Both copies" in said
+    assert school.host.session.simulation.log[: len(log)] == log
+    assert await school.read_report() == WHY | {"Cem": {"How?": "yes"}, "Eva": {}}
     assert [9, 0] in await read_counts(school)
     await school.stop()
 
@@ -467,17 +470,71 @@ async def test_a_class_that_was_only_opened_here_takes_over_what_was_taught_else
     move_to("school").open()
     if has_acted:
         await school.do("teacher", "POST", "/run/actions", text="stop-node node=9")
+    await school.teach("PUT", "/scene", scene="podium")
     school.wait(30)
     await school.read_report()
     await school.stop()
     school, said = await carry(move_to, "flat", "school", tmp_path / "class.json")
-    assert ("Only in the file: Eva." in said) == has_acted
+    assert ("Both copies" in said) == has_acted
     assert (school.host.session.simulation.log == flat.host.session.simulation.log) != has_acted
-    if has_acted:
-        await school.join("Eva")
     assert await school.read_report() == WHY | {"Eva": {"How?": "yes"}}
     assert [question.ask for question in school.classroom.questions.list_all()] == ["Why?", "How?"]
     await school.stop()
+
+
+async def test_the_teacher_chooses_the_network_with_the_suggested_command(move_to, tmp_path):
+    school = move_to("school")
+    await teach_monday(school)
+    await school.stop()
+    flat, _ = await carry(move_to, "school", "flat", tmp_path / "monday.json")
+    await flat.do("teacher", "POST", "/run/actions", text="stop-node node=8")
+    await flat.teach("PATCH", "/controls", name="9A")
+    await flat.stop()
+    move_to("school").open()
+    await school.do("teacher", "POST", "/run/actions", text="stop-node node=9")
+    await school.stop()
+    taught = school.host.session.simulation.log
+    flat, said = await carry(move_to, "school", "flat", tmp_path / "class 9A.json")
+    await flat.stop()
+    assert flat.host.session.simulation.log != taught
+
+    call(*shlex.split(re.search("saves (import .*)", said)[1]), "--password-stdin")
+    flat.open()
+    await flat.stop()
+    assert (flat.host.session.simulation.log, flat.classroom.controls.name) == (taught, "9A")
+    school, said = await carry(move_to, "flat", "school", tmp_path / "back.json")
+    assert ("Both copies" in said, school.classroom.controls.name) == (False, "9A")
+    await school.do("teacher", "POST", "/run/actions", text="stop-node node=7")
+    await school.quiz("How?", Ana=0)
+    await school.stop()
+
+    call("export", LAST, tmp_path / "later.json")
+    move_to("flat").open()
+    await flat.do("teacher", "POST", "/run/actions", text="stop-node node=6")
+    await flat.stop()
+    taught = flat.host.session.simulation.log
+    assert "Both copies" not in call("import", tmp_path / "later.json", "--network", "here")
+    flat.open()
+    assert (flat.host.session.simulation.log, (await flat.read_report())["Ana"]["How?"]) == (taught, "yes")
+    await flat.stop()
+
+
+async def test_a_new_class_in_a_save_gets_nothing_of_the_saves_class(home):
+    await raise_hands(home)
+    home.save_as("Demo")
+    first = home.classroom.id
+    await home.stop()
+    home.open("Demo", is_new=True)
+    assert (home.classroom.id != first, await read_counts(home)) == (True, [])
+    await home.join("Ana")
+    home.save_as("Monday")
+    assert await home.teach("GET", "/saves") == ["Monday"]
+    await home.stop()
+    with pytest.raises(UsageError, match="contains the students"):
+        home.open("Monday", is_new=True)
+    home.open(class_id=first)
+    assert await read_counts(home) == [[0, 19]]
+    await home.stop()
 
 
 async def test_new_defaults_and_a_countdown_are_no_work_in_a_class(home, monkeypatch):
@@ -485,11 +542,11 @@ async def test_new_defaults_and_a_countdown_are_no_work_in_a_class(home, monkeyp
     await home.teach("PUT", "/question", ask="Quick?", answers=["yes", "no"], seconds=120, is_poll=False)
     await home.stop()
     [record] = read_records(home.saves)
-    del record.closed_questions[0]["is_recovered"]  # as up to 0.7.0
+    del record.controls["strikers"]
     write_record(home.saves, record)
     home.open()
     await home.host.store()
-    monkeypatch.setattr(ClassQuestion, "get_left_s", lambda _: 90)
+    monkeypatch.setattr(ClassQuestions, "get_left_s", lambda _: 90)
     await home.stop()
     assert read_records(home.saves)[0].sittings == record.sittings
 

@@ -7,7 +7,6 @@ import pytest_asyncio
 
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.server.classroom.lessons import LessonNotes
 from app.server.classroom.room import HERE_S
 from app.server.host import SessionHost
 from chain.scenario import build
@@ -63,12 +62,9 @@ async def test_all_pages_count_the_same_questions_and_steps(room):
     assert [(row[1], row[-1]) for row in rows] == [("2", "right"), ("1", "right"), ("0", ""), ("0", "")]
     page = (await room.send("GET", "/class/report.html")).text
     assert stage["text"] in page
-    assert [row.count("✓") for row in page.partition('id="participants"')[2].split("<tr>")[2:]] == [2, 1, 0, 0]
-
-
-def test_first_votes_of_an_earlier_release_still_count():
-    notes = LessonNotes.model_validate({"first_votes": {"keys 1": [3, 5], "keys 2": None}})
-    assert [vote.verdicts for vote in notes.list_judged().values()] == [{3: True, 5: True}]
+    table = page.partition('class="answers"')[2].partition("</table>")[0]
+    assert [row.count("✓") for row in table.split("<tr>")[2:]] == [2, 1, 0, 0]
+    assert table.count("(A)") == 3, "the replaced answers"
 
 
 async def test_turnout_leaves_out_whoever_has_gone_without_voting(room):

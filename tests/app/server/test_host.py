@@ -2,10 +2,10 @@
 
 import asyncio
 import shutil
-import time
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from app.base.storage.saves import Saves
 from app.run.saves.last_run import is_requested, keep_run, open_session, save_killed
@@ -109,7 +109,7 @@ async def test_a_killed_class_resumes_with_its_lesson_and_question(
     await room.members.join(room.codes.compute(), "Ana", device="1-2-3-4")
     await start_lesson(room, "forks")
     assert room.question is not None
-    room.question.ends_s = time.monotonic() + 600
+    room.questions.ask(replace(room.question, limit_s=600))
     await room.vote(0, 1)
     killed = copy_after_kill(saves, tmp_path / "killed")
     session = open_class(killed, read_shipped_scenario("class"), None, lambda _: None)
@@ -117,10 +117,10 @@ async def test_a_killed_class_resumes_with_its_lesson_and_question(
     assert not session.is_playing, "the lesson begins when the teacher says so"
     again = Classroom(SessionHost(session, killed), access)
     assert again.question is not None
-    seen = again.question.show(0)
+    seen = again.questions.show(again.roster.get(0).id)
     assert (seen.ask, seen.own, seen.voted, (seen.left_s or 0) > 0) == (room.question.ask, 1, 1, True)
-    again.question.right = 1
-    assert again.question.show().left_s is None
+    again.questions.reveal(seen.id, 1)
+    assert again.questions.show().left_s is None
     assert await again.members.join(again.codes.compute(), "Ana", device="1-2-3-4") == 0, "the response was lost"
     with pytest.raises(CommandRefused):
         await again.members.join(again.codes.compute(), "Ana", device="5-6-7-8")

@@ -1,7 +1,6 @@
 // The teacher's table of participants, with a menu of actions for each.
-import { h } from "../components/dom.js";
+import { h, plural } from "../components/dom.js";
 import { Notice } from "../components/form.js";
-import { plural } from "../components/words.js";
 import { act, request } from "./api.js";
 import { Action } from "./sections.js";
 import { confirmFirst } from "./state.js";

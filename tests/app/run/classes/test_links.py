@@ -53,7 +53,7 @@ def test_a_continued_run_gives_its_notes_to_the_record(saves):
     session = build_run()
     document = build_noted(session, question=build_question())
     link_class(saves, session, document)
-    assert find_class(saves, session).questions == [build_question()]
+    assert [asked.ask for asked in find_class(saves, session).rounds] == ["Why?"]
     assert contains(build_document(session), document)
 
 

@@ -1,15 +1,16 @@
 """Two states of a class become one, with each question once and each answer with its person."""
 
-from copy import deepcopy
-
 import pytest
+from msgspec.structs import replace
 
-from app.run.classes.merging import is_later, merge, read_votes
-from app.run.classes.record import Member
-from tests.helpers.class_records import build_question, build_record
+from app.run.classes.merging import is_later, merge
+from app.run.classes.record import ClassRecord
+from app.run.classes.rounds import Answer, Round
+from app.run.classes.students import Removal, Student
+from tests.helpers.class_records import build_record
 
-OPEN = {"right": None, "is_poll": False}
-ANA_LEFT = {"departures": {"Ana": 1}, "own_code_changes": {}}
+ANA = Student("a", "Ana", "Ana", b"a", node=3, seated_ms=1)
+QUIZ = Round("Why?", ("yes", "no"), id="q", asked_ms=2, is_poll=False)
 
 
 @pytest.mark.parametrize(
@@ -35,122 +36,79 @@ def test_the_later_state_decides_who_is_in_the_class_and_where():
     assert merge(earlier, build_record(lesson="forks", opened_s=1)).network == "old"
 
 
-@pytest.mark.parametrize(
-    ("fields", "expected"),
-    [
-        ({"right": None}, True),
-        ({"right": -1}, True),
-        ({"right": 0}, False),
-        ({"right": None, "expected": 0}, False),
-        ({"right": 0, "is_poll": True}, True),
-        (OPEN, False),
-    ],
-)
-def test_a_question_without_a_right_answer_is_anonymous_by_default(fields, expected):
-    assert read_votes(build_question(**fields)).is_anonymous == expected
+def merge_both_ways(one, other):
+    """Return the results of importing each of two copies that have both changed."""
+    school = ClassRecord(sittings={"school": 1}, **one)
+    home = ClassRecord(sittings={"home": 1}, **other)
+    return merge(school, home), merge(home, school)
 
 
-def count_merged(known, other, **controls):
-    own = build_record("Ana", "Ben", question=build_question(**known), parts={"controls": controls})
-    return len(merge(own, build_record("Ana", "Ben", question=build_question(**other))).questions)
+def merge_rounds(one, other):
+    merged = merge_both_ways({"rounds": (replace(QUIZ, **one),)}, {"rounds": (replace(QUIZ, **other),)})
+    return [asked for record in merged for asked in record.rounds]
 
 
-@pytest.mark.parametrize(
-    ("known", "other"),
-    [
-        ({"votes": {0: 1}, "hands": {0: 3}}, {"votes": {0: 1}, "hands": {0: 3}}),
-        ({"former_votes": [1], "is_poll": True}, {"votes": {0: 1}}),
-        ({"votes": {0: 0}}, OPEN | {"votes": {0: 1}}),
-        ({"hands": {0: 2}}, OPEN | {"hands": {0: 3}}),
-        ({"former_votes": [0, 1], "is_poll": True}, {"right": None, "votes": {0: 1}, "former_votes": [0]}),
-    ],
-)
-def test_a_question_that_has_only_gone_on_stays_one(known, other):
-    assert count_merged(known, other) == 1
-
-
-@pytest.mark.parametrize(
-    ("known", "other"),
-    [
-        ({}, {"ask": "How?"}),
-        ({}, {"answers": ["no", "yes"]}),
-        (OPEN, {}),
-        ({}, {"former_votes": [1]}),
-        ({"hands": {0: 2}}, {"hands": {0: 3}}),
-        ({"votes": {0: 0, 1: 1}}, {"votes": {0: 1, 1: 0}}),
-        ({"votes": {1: 1}}, OPEN | {"votes": {0: 1}}),
-        ({}, OPEN | {"hands": {0: 3}}),
-        ({"votes": {0: 1}}, OPEN | {"votes": {0: 1}, "former_votes": [0]}),
-    ],
-)
-def test_a_question_with_anything_that_the_class_lacks_is_added(known, other):
-    assert count_merged(known, other) == 2
-
-
-def test_the_vote_of_someone_who_joined_only_another_copy_is_kept_once():
-    own = build_record("Ana", question=build_question(number=1, votes={0: 0}), sittings={"here": 1})
-    question = build_question(**OPEN, number=1, votes={0: 0, 1: 1})
-    other = build_record("Ana", "Eva", question=question, sittings={"there": 1})
-    merged = merge(own, other)
-    assert merged.parts["kept"]["answers"]["Eva"]["questions"] == {"2": 1}
-    assert merge(merged, other) == merged
-
-
-def test_a_question_stays_one_after_a_voter_has_left():
-    assert count_merged({"former_votes": [1]}, {"votes": {0: 1}}, **ANA_LEFT) == 1
-
-
-@pytest.mark.parametrize(("known", "numbers"), [([], [1, 2]), ([{}], [0, 2]), ([{"number": 5}], [5, 6])])
-def test_a_question_that_was_asked_twice_comes_back_under_the_next_number(known, numbers):
-    own = build_record(closed_questions=[build_question(**fields) for fields in known])
-    merged = merge(own, build_record(closed_questions=[build_question(number=1), build_question(number=2)]))
-    assert [read_votes(question).number for question in merged.questions] == numbers
-
-
-@pytest.mark.parametrize(("opened_s", "is_recovered"), [(5, True), (6, False)])
-def test_an_added_question_has_no_deadline_and_knows_whether_it_is_older(opened_s, is_recovered):
-    other = build_record(question=build_question(ends_s=9, left_s=9), opened_s=opened_s)
-    [added] = merge(build_record(opened_s=5, sittings={"Monday": 1}), other).closed_questions
-    assert (added["ends_s"], added["left_s"], added["is_recovered"]) == (None, None, is_recovered)
-
-
-def test_answers_follow_people_to_their_nodes_or_wait_for_their_return():
-    own = build_record("Ben", "Dara")
-    before = deepcopy(own)
-    question = build_question(number=4, votes={0: 0, 1: 1}, former_votes=[1])
-    kept = {"answers": {"Dara": {"questions": {"4": 1}, "steps": {}}}}
-    merged = merge(own, build_record("Ana", "Ben", question=question, parts={"kept": kept}))
-    [added] = map(read_votes, merged.questions)
-    assert (added.votes, added.former_votes) == ({0: 1, 1: 1}, [0])
-    assert merged.parts["kept"]["answers"] == {"Ana": {"questions": {"1": 0}, "steps": {}}}
-    assert own == before
-
-
-@pytest.mark.parametrize(
-    ("controls", "is_removed"),
-    [
-        (ANA_LEFT, False),
-        ({"own_code_changes": {"Ana": 1}}, False),
-        (ANA_LEFT | {"own_code_changes": {"Ben": 1}}, False),
-        (ANA_LEFT | {"own_code_changes": {"Ana": 1}}, True),
-        (ANA_LEFT | {"own_code_changes": {"Anita": 1}}, True),
-        ({"departures": {"Ana": 1}}, True),  # 0.4.0 had no personal codes
-    ],
-)
-def test_the_answer_of_someone_who_was_removed_does_not_go_to_a_namesake(controls, is_removed):
-    members = [Member(0, "Anita", "Ana", b"a"), Member(1, "Ben", "Ben", b"b")]
-    other = build_record(members=members, question=build_question(votes={0: 0, 1: 1}))
-    [added] = map(read_votes, merge(build_record("Ana", "Ben", parts={"controls": controls}), other).questions)
-    assert (added.votes, added.former_votes) == (({1: 1}, [0]) if is_removed else ({0: 0, 1: 1}, []))
-
-
-def test_first_votes_are_added_only_to_steps_that_have_none():
-    ours = {"both": {"verdicts": {"0": False}}, "theirs": None}
-    theirs = {"open": None, "both": [0], "theirs": {"title": "Fork", "verdicts": {"0": False}}, "of 0.5.0": [1]}
-    own = build_record("Ben", "Ana", parts={"lesson": {"first_votes": ours}})
-    merged = merge(own, build_record("Ana", "Ben", parts={"lesson": {"first_votes": theirs}}))
-    assert merged.parts["lesson"]["first_votes"] == {
-        "both": ours["both"],
-        "theirs": {"title": "Fork", "verdicts": {"1": False}},
-        "of 0.5.0": {"verdicts": {"0": True}},
+def test_each_part_of_a_round_takes_its_later_edit():
+    one = {"right": 0, "revealed_ms": 9, "hands": {0: 5}, "hands_ms": 4, "answers": (Answer("a", 0, 3),)}
+    other = {
+        "right": 1,
+        "revealed_ms": 8,
+        "hands": {0: 4},
+        "hands_ms": 6,
+        "answers": (Answer("a", 1, 5), Answer("b", 0, 3)),
     }
+    results = [(asked.right, asked.hands, asked.list_votes()) for asked in merge_rounds(one, other)]
+    assert results == 2 * [(0, {0: 4}, {"a": 1, "b": 0})]
+
+
+def test_the_totals_of_a_poll_are_never_added():
+    earlier = {"is_poll": True, "unnamed": {0: 2}, "revision": 2}
+    later = {"is_poll": True, "unnamed": {0: 1, 1: 2}, "revision": 4}
+    assert [asked.count_votes() for asked in merge_rounds(earlier, later)] == 2 * [[1, 2]]
+
+
+def test_votes_that_were_anonymous_until_the_reveal_count_once():
+    revealed = {"is_poll": None, "answers": (Answer("a", 0, 3),), "right": 0, "revealed_ms": 4}
+    assert [asked.count_votes() for asked in merge_rounds({"is_poll": None, "unnamed": {0: 1}}, revealed)] == 2 * [
+        [1, 0]
+    ]
+
+
+@pytest.mark.parametrize(("revealed_ms", "votes"), [(4, {"a": 0}), (6, {})])
+def test_a_removal_drops_a_vote_only_if_the_round_was_still_open(revealed_ms, votes):
+    answered = {"answers": (Answer("a", 0, 3),), "right": 0, "revealed_ms": revealed_ms}
+    assert [asked.list_votes() for asked in merge_rounds(answered, {"answers": (Answer("a", None, 5),)})] == 2 * [votes]
+
+
+def test_a_later_return_elsewhere_undoes_neither_a_ban_nor_a_rename():
+    banned = replace(ANA, name="Anita", named_ms=2, node=None, seated_ms=3, removals={3: Removal.BANNED})
+    returned = replace(ANA, seated_ms=9, removals={5: Removal.RETURNED})
+    for merged in merge_both_ways({"students": (banned,)}, {"students": (returned,)}):
+        assert [(student.name, student.status, student.node) for student in merged.students] == [
+            ("Anita", "banned", None)
+        ]
+
+
+def test_no_node_and_no_name_is_seated_twice():
+    arriving = (Student("b", "Ben", "Ben", b"b", node=3), Student("c", "ana", "ana", b"c", node=4))
+    merged, _ = merge_both_ways({"students": (ANA,)}, {"students": arriving})
+    assert {student.id: student.node for student in merged.students} == {"a": 3, "b": 0, "c": None}
+
+
+def test_two_ids_that_have_replaced_each_other_become_one_student():
+    second = replace(ANA, id="b")
+    one = {"students": (replace(ANA, same_as="b"), second), "rounds": (replace(QUIZ, answers=(Answer("b", 0, 3),)),)}
+    other = {"students": (ANA, replace(second, same_as="a")), "rounds": (replace(QUIZ, answers=(Answer("a", 0, 3),)),)}
+    for merged in merge_both_ways(one, other):
+        [student] = (student for student in merged.students if student.is_enrolled)
+        assert merged.rounds[0].list_votes() == {student.id: 0}
+
+
+def test_each_setting_takes_its_later_edit_and_revoked_codes_stay_revoked():
+    one = {"name": "9A", "is_locked": False, "own_code_changes": {"Ana": 2}}
+    other = {"name": "8A", "is_locked": True, "own_code_changes": {"Ana": 1, "Ben": 1}}
+    for merged in merge_both_ways(
+        {"parts": {"controls": one}, "settings_ms": {"name": 7}},
+        {"parts": {"controls": other}, "settings_ms": {"name": 5, "is_locked": 6}},
+    ):
+        assert merged.controls == {"name": "9A", "is_locked": True, "own_code_changes": {"Ana": 2, "Ben": 1}}

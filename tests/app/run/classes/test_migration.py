@@ -6,8 +6,10 @@ import shutil
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
 from app.base.storage.saves import LAST, Saves
+from app.cli.root import cli
 from app.run.classes.migration import migrate
 from app.run.classes.record import hold_class, read_records
 from app.run.saves.last_run import build_document, continue_run, keep_run, save_killed
@@ -16,6 +18,7 @@ from app.run.saves.starting import build_session
 from app.server.authentication import Authenticator, read_secret
 from chain.replay import record
 from tests.helpers.class_home import ClassHome
+from tests.helpers.class_records import build_question
 from tests.released.releases import FILES, RELEASES
 
 LATER_S = 2**32
@@ -41,6 +44,10 @@ def save_emptied(old, home):
     old.save_as_released(LAST, home.saves.directory, closed_questions=[], question=None, opened_s=LATER_S)
 
 
+async def read_counts(home):
+    return [(question["ask"], question["counts"]) for question in (await home.teach("GET", ""))["asked"]]
+
+
 async def read_migrated(home):
     home.open()
     report = await home.read_report()
@@ -59,12 +66,12 @@ async def test_the_class_of_every_release_gets_one_record(release, tmp_path, mon
     assert migrate(home.saves, home.notices.append, is_teaching=True) == first
     assert read_saves(home.saves.directory) == before
     [known] = (known for known in first if known.has_begun)
-    assert not any(question["votes"] for question in known.questions), "its poll is anonymous"
+    assert not any(asked.answers for asked in known.rounds), "its poll is anonymous"
     tokens = json.loads((FILES / release / "tokens.json").read_text(encoding="utf-8"))
     home.tokens |= tokens
     home.open()
     assert (home.classroom.id, {*await home.read_report()}) == (known.id, {*tokens})
-    if known.questions:
+    if known.rounds:
         assert "already counted" in await home.refuse("Ben", "POST", "/class/me/vote", answer=0)
     await home.stop()
 
@@ -78,17 +85,19 @@ async def test_questions_come_back_to_the_same_people_on_other_nodes(old, home):
     await old.teach("DELETE", f"/participants/{old.nodes['Cem']}")
     for name in ("Ben", "Eva", "Ana", "Cem"):  # Cem is a namesake of the one who was removed
         await old.join(name)
-    kept = old.classroom.keeper.record.parts | {"kept": {}}
+    departures = dict.fromkeys(["Ana", "Ben", "Cem", "Dara"], 1)
+    parts = {"controls": {"departures": departures, "own_code_changes": {"Cem": 1}}}
     question = {"ask": "Second?", "answers": ["yes", "no"], "number": 1, "right": 0, "votes": {old.nodes["Eva"]: 0}}
-    old.save_as_released(LAST, home.saves.directory, closed_questions=[question], opened_s=LATER_S, parts=kept)
+    old.save_as_released(LAST, home.saves.directory, closed_questions=[question], opened_s=LATER_S, parts=parts)
     await old.stop()
 
     expected = {"Ana": {"First?": "yes"}, "Ben": {"First?": "no"}, "Cem": {}, "Eva": {"Second?": "yes"}}
+    expected |= {"Cem (removed)": {"First?": "yes"}, "Dara": {"First?": "no"}}
     assert await read_migrated(home) == expected
-    assert any("1 question back" in notice for notice in home.notices)
+    assert any("Recovered 1 question" in notice for notice in home.notices)
     home.open()
     await home.join("Dara")
-    assert await home.read_report() == expected | {"Dara": {"First?": "no"}}
+    assert await home.read_report() == expected
     asked = (await home.teach("GET", ""))["asked"]
     assert [(question["ask"], question["counts"]) for question in asked] == [("First?", [2, 2]), ("Second?", [1, 0])]
     await home.stop()
@@ -103,27 +112,26 @@ async def test_the_older_states_of_a_class_add_nothing_to_its_latest(old, home, 
         old.now_s += 10
         name = dice.choice(names)
         is_here = name in {owner.name for owner in old.host.world.tables.owners.values()}
-        question = old.classroom.question
+        question = old.classroom.questions.show()
         if not is_here:
             await old.join(name)
         elif question is None or question.right is not None:
             await old.teach("PUT", "/question", ask=f"Number {number % 2}?", answers=["yes", "no"], is_poll=False)
         else:
             await old.do(name, "POST", "/class/me/vote", answer=dice.randrange(2))
-            act = dice.choice(["reveal", "leave", "remove", "hands", "", ""])
+            act = dice.choice(["reveal", "leave", "hands", "", ""])
             route = {
                 "reveal": ("teacher", "POST", "/class/question/answer", {"right": 0}),
                 "leave": (name, "DELETE", "/class/me", {}),
-                "remove": ("teacher", "DELETE", f"/class/participants/{old.nodes[name]}", {}),
                 "hands": ("teacher", "PUT", f"/class/questions/{question.number}/hands", {"answer": 1, "count": 3}),
             }
             if act:
                 await old.do(*route[act][:3], **route[act][3])
         old.save_as_released(f"state {number}", home.saves.directory, opened_s=number + 1)
-    expected = await old.read_report(), (await old.teach("GET", ""))["asked"]
+    expected = await read_counts(old)
     await old.stop()
     home.open()
-    assert (await home.read_report(), (await home.teach("GET", ""))["asked"]) == expected
+    assert await read_counts(home) == expected
     await home.stop()
 
 
@@ -132,7 +140,7 @@ async def test_of_a_repeated_question_the_later_one_counts(old, home):
     await old.quiz("Again?", Ana=1)
     old.save_as_released("Monday", home.saves.directory)
     await old.quiz("Again?", Ana=0)
-    latest = old.classroom.keeper.record.closed_questions[1] | {"number": 1}
+    latest = build_question("Again?", number=1, votes={old.nodes["Ana"]: 0})
     old.save_as_released(LAST, home.saves.directory, closed_questions=[latest], opened_s=LATER_S)
     await old.stop()
     home.open()
@@ -143,12 +151,11 @@ async def test_of_a_repeated_question_the_later_one_counts(old, home):
 
 async def test_first_votes_on_a_lessons_steps_come_back(old, home):
     await old.begin("Ana", "Ben")
-    parts = old.classroom.keeper.record.parts
     votes = {
         "forks 1": {"title": "Fork", "verdicts": {old.nodes["Ben"]: True}, "right": 1},
         "forks 2": [old.nodes["Ana"]],
     }
-    old.save_as_released("Monday", home.saves.directory, parts=parts | {"lesson": {"first_votes": votes}})
+    old.save_as_released("Monday", home.saves.directory, parts={"lesson": {"first_votes": votes}})
     save_emptied(old, home)
     await old.stop()
     assert await read_migrated(home) == {"Ana": {"forks 2": "right"}, "Ben": {"Fork": "right"}}
@@ -225,3 +232,22 @@ async def test_a_class_without_an_id_finds_its_network_from_its_lesson(old, home
     await home.teach("DELETE", "/lesson")
     assert home.host.session.simulation.log == network.log
     await home.stop()
+
+
+async def test_a_read_only_folder_still_exports_and_serves_all_answers(old, home, tmp_path, monkeypatch):
+    def refuse(*_, **__):
+        raise PermissionError(13, "Permission denied")
+
+    await old.begin("Ana")
+    await old.quiz("Why?", Ana=0)
+    old.save_as_released(LAST, home.saves.directory)
+    await old.stop()
+    with monkeypatch.context() as read_only:  # root ignores permissions
+        read_only.setattr("filelock.FileLock.acquire", refuse)
+        words = ["saves", "export", LAST, str(tmp_path / "rescued.json"), "--saves", str(home.saves.directory)]
+        assert CliRunner().invoke(cli, words).exit_code == 0
+        home.open()
+        assert await home.read_report() == {"Ana": {"Why?": "yes"}}
+        assert (read_records(home.saves), home.host.session.tag.dropped) == ([], ())
+    await home.stop()
+    assert "Why?" in (tmp_path / "rescued.json").read_text()

@@ -6,7 +6,7 @@ from app.base.storage.saves import LAST, Saves
 from app.run.classes.links import join_class
 from app.run.classes.migration import find_class_of, is_unknown, migrate
 from app.run.classes.poll_voters import PollVoters
-from app.run.classes.record import Member, get_path, write_record
+from app.run.classes.record import get_path, read_records, write_record
 from app.run.saves.last_run import build_document
 from app.run.tag import CLASS_ID, read_tag
 from chain.simulation.commands import LeaveNode, TakeNode
@@ -18,6 +18,8 @@ from tests.helpers.class_records import (
     build_record,
     build_run,
     get_address,
+    name_votes,
+    write_version_1,
 )
 
 
@@ -47,9 +49,9 @@ def test_the_questions_of_all_saves_are_taken_in_once(saves, notices):
     saves.write("Monday", monday)
     saves.write("Friday", build_noted(build_run("Ana"), opened_s=2, closed_questions=[build_question("How?")]))
     [record] = migrate(saves, pytest.fail)
-    assert ([question["ask"] for question in record.questions], record.opened_s) == (["How?", "Why?"], 2)
+    assert ([asked.ask for asked in record.rounds], record.opened_s) == (["Why?", "How?"], 2)
     assert migrate(saves, pytest.fail) == [record]
-    assert notices == [f"The class {CLASS} has 1 question back that only another of its saves had."]
+    assert notices == [f"Recovered 1 question of the class {CLASS} from its older saves."]
     assert (is_unknown([], monday), is_unknown([record], monday)) == (True, False)
 
 
@@ -58,7 +60,8 @@ def test_the_members_are_those_who_have_stayed_with_the_names_that_they_joined_w
     session.submit(TakeNode(0, "Anita", get_address("Ana")))
     session.submit(LeaveNode(1))
     [record] = migrate(saves, pytest.fail, build_document(session))
-    assert record.members == [Member(0, "Anita", "Ana", get_address("Ana"))]
+    [student] = record.students
+    assert (student.node, student.name, student.key_name, student.address) == (0, "Anita", "Ana", get_address("Ana"))
 
 
 @pytest.mark.parametrize(("name", "class_id", "count"), [(LAST, CLASS, 1), ("copy", CLASS, 2), ("copy", "", 1)])
@@ -120,26 +123,24 @@ def test_two_networks_with_the_same_people_are_two_classes(saves):
     assert len(migrate(saves, pytest.fail, build_document(build_run("Ana")))) == 2
 
 
-@pytest.mark.parametrize(
-    ("fields", "voters"),
-    [({"right": None}, {1: [0, 1]}), ({"right": None, "number": 3}, {3: [0, 1]}), ({"right": -1}, {})],
-)
-def test_a_poll_forgets_who_chose_what_and_knows_its_voters_while_it_is_open(saves, fields, voters):
-    poll = build_question(votes={0: 1, 1: 0}, **fields)
+@pytest.mark.parametrize("right", [None, -1])
+def test_a_poll_forgets_who_chose_what_and_knows_its_voters_while_it_is_open(saves, right):
+    poll = build_question(votes={0: 1, 1: 0}, right=right)
     [record] = migrate(saves, pytest.fail, build_noted(build_run("Ana", "Ben"), question=poll, closed_questions=[poll]))
-    assert record.questions == 2 * [poll | {"votes": {}, "former_votes": [0, 1], "voter_count": 2}]
+    assert [(asked.answers, asked.unnamed) for asked in record.rounds] == 2 * [((), {0: 1, 1: 1})]
+    voters = {} if right else {record.question: sorted(student.id for student in record.students)}
     assert PollVoters(saves.directory, CLASS).stored == voters
 
 
 def test_a_quiz_keeps_who_chose_what(saves):
     quiz = build_question(votes={0: 1}, right=None, is_poll=False)
     [record] = migrate(saves, pytest.fail, build_noted(build_run("Ana"), question=quiz))
-    assert (record.question, PollVoters(saves.directory, CLASS).stored) == (quiz, {})
+    assert (name_votes(record, *record.rounds), PollVoters(saves.directory, CLASS).stored) == ({"Ana": 1}, {})
 
 
 def test_an_export_has_the_class_as_it_is_whatever_its_run_says(saves):
     members = build_record("Ana", "Ben").members
-    [record] = migrate(saves, pytest.fail, build_noted(build_run("Ana"), network="later", members=members))
+    [record] = migrate(saves, pytest.fail, build_noted(build_run("Ana"), network="later", students=members))
     assert (record.network, record.members) == ("later", members)
 
 
@@ -154,18 +155,18 @@ def test_a_copy_of_a_record_is_taken_in_also_beside_a_damaged_one(saves, notices
     write_record(saves, build_record("Ana"))
     get_path(saves, "00000000").write_bytes(b"half a rec")
     [record] = migrate(saves, notices.append)
-    assert (len(record.members), len(record.questions), len(record.migrated)) == (1, 1, 1)
+    assert (len(record.members), len(record.rounds), len(record.migrated)) == (1, 1, 1)
     assert "This class is skipped" in notices[0]
 
 
 @pytest.mark.parametrize("opened_s", [1, 3])
 def test_a_malformed_copy_leaves_the_record_as_it_is(saves, notices, opened_s):
-    write_record(saves, build_record(question={"ask": 7}, opened_s=opened_s))
-    path = get_path(saves, CLASS).rename(saves.directory / f"{CLASS}.class-2.json")
+    path = saves.directory / f"{CLASS}.class-2.json"
+    write_version_1(path, question={"ask": 7}, opened_s=opened_s)
     record = build_record("Ana", opened_s=2)
     write_record(saves, record)
     assert migrate(saves, notices.append) == [record]
-    assert f"What {path} holds of its class can't be read" in notices[0]
+    assert f"This class is skipped: {path}" in notices[0]
 
 
 def test_saves_that_cannot_be_read_are_named_and_skipped(saves, notices):
@@ -181,6 +182,8 @@ def test_saves_that_cannot_be_read_are_named_and_skipped(saves, notices):
     "notes",
     [
         {"question": {"ask": 7}},
+        {"question": build_question(votes={0: 2})},
+        {"students": [], "parts": {"controls": {"departures": 7}}},
         {"question": {"ask": 7}, "network": "export"},
         {"parts": {"lesson": {"first_votes": 7}}},
     ],
@@ -190,7 +193,7 @@ def test_malformed_notes_stay_out_of_the_record_and_keep_no_others_out(saves, no
     malformed = build_noted(build_run("Ana"), opened_s=opened_s, **notes)
     path = saves.write("bad", malformed)
     [record] = migrate(saves, notices.append)
-    assert (record.questions, is_unknown([record], malformed)) == ([build_question()], True)
+    assert (len(record.rounds), is_unknown([record], malformed)) == (1, True)
     assert notices == [f"What {path} holds of its class can't be read. The file stays as it is."]
 
 
@@ -201,6 +204,6 @@ def test_a_full_disk_only_puts_the_migration_off(saves, notices, monkeypatch):
     path = saves.write(LAST, build_noted(build_run("Ana")))
     with monkeypatch.context() as full:
         full.setattr("os.fsync", fail)
-        assert migrate(saves, pytest.fail) == []
+        assert (len(migrate(saves, pytest.fail)), read_records(saves)) == (1, [])
     assert f"The class in {path} can't get its own file" in notices[0]
     assert len(migrate(saves, pytest.fail)) == 1

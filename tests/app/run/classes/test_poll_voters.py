@@ -5,7 +5,7 @@ from tests.helpers.class_records import CLASS
 
 
 def test_voters_survive_a_restart_and_leave_no_file_behind(tmp_path):
-    voters = {1: [*range(1000)]}
+    voters = {"1": [*range(1000)]}
     PollVoters(tmp_path, CLASS).store(voters)
     restarted = PollVoters(tmp_path, CLASS)
     assert restarted.stored == voters

@@ -19,7 +19,7 @@ from app.run.classes.record import (
     write_record,
 )
 from app.run.tag import RunTag
-from tests.helpers.class_records import CLASS, OTHER_CLASS, build_question, build_record
+from tests.helpers.class_records import CLASS, OTHER_CLASS, build_question, build_record, write_version_1
 
 
 @pytest.fixture
@@ -84,15 +84,21 @@ def test_a_damaged_record_without_a_backup_is_set_aside(saves):
 
 
 def test_a_record_of_a_later_format_is_refused_and_left_alone(saves):
-    content = write_tables({}, RECORD._replace(format=2))
+    content = write_tables({}, RECORD._replace(format=3))
     get_path(saves, CLASS).write_bytes(content)
     with pytest.raises(NewerFile):
         read_held_record(saves, CLASS, pytest.fail)
     assert get_path(saves, CLASS).read_bytes() == content
 
 
-@pytest.mark.parametrize("record", [build_record(id="7A"), build_record(members="Ana")])
-def test_a_file_with_other_content_is_damaged(saves, record):
-    write_record(saves, record)
+@pytest.mark.parametrize("fields", [{"id": "7A"}, {"members": "Ana"}])
+def test_a_file_with_other_content_is_damaged(saves, fields):
+    write_version_1(get_path(saves, CLASS), **fields)
     with pytest.raises(DamagedFile, match="is not the record of a class"):
-        read_record_file(get_path(saves, record.id), lambda _: None)
+        read_record_file(get_path(saves, CLASS), lambda _: None)
+
+
+@pytest.mark.parametrize(("stored", "read"), [(1e18, 0), (-1e18, 0), (1.8e9, 1.8e9)])
+def test_an_impossible_date_is_ignored(saves, stored, read):
+    write_version_1(get_path(saves, CLASS), "Ana", opened_s=stored)
+    assert find_record(saves, CLASS).opened_s == read

@@ -20,12 +20,12 @@ export function OwnQuestion(state) {
     });
   const remark = [
     question.left_s === 0 && " Time is up.",
-    question.is_counted && " Your node's vote is counted.",
+    question.is_counted && " Your vote is counted.",
     question.is_poll && " This poll is anonymous.",
   ];
   return h(
     "div",
-    { id: "question", key: question.number },
+    { id: "question", key: question.id },
     Verdict(question),
     h("div", { class: "asking" }, h("h2", { id: "ask" }, question.ask), Countdown(question)),
     h("div", { id: "answers" }, question.answers.map(drawAnswer)),

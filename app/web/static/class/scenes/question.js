@@ -19,7 +19,7 @@ export function QuestionScene({ seen }) {
     stage.story && Story(stage.story),
     h(
       "div",
-      { id: "question", key: question.number, class: "fit" },
+      { id: "question", key: question.id, class: "fit" },
       h("div", { class: "asking" }, h("h2", { id: "ask" }, question.ask), Countdown(question)),
       h("ol", { id: "answers" }, question.answers.map(drawAnswer)),
       h("p", { id: "reveal" }, question.reveal),
