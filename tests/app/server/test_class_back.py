@@ -122,3 +122,22 @@ async def test_the_first_payments_enter_blocks_and_stay(room: Class) -> None:
         await room.press_next()
     [box] = await list_boxes()
     assert box["confirmations"] == (await room.do("GET", "/class"))["best_height"] - box["height"] + 1 > 2
+
+
+async def test_a_rehearsed_plan_gives_no_answer_away(room: Class) -> None:
+    question = '[[part]]\nask = "Who checks?"\nanswers = ["Banks", "Nodes"]\nright = 2\nseconds = 900\n'
+    plan = f'title = "T"\n{question}[[part]]\nlesson = "tampering"\n[[part]]\nscene = "podium"'
+    await room.do("PUT", "/class/plan", name="t.toml", text=plan)
+    while button := (await room.do("GET", "/class"))["next"]:
+        await room.do("POST", "/class/next", key=button["key"], solves=True)
+        if room.progress is not None:
+            room.run()
+    await room.do("PUT", "/class/plan/position", position=0)
+    await room.do("POST", "/class/me/vote", room.students[0], answer=1)
+    await room.do("PUT", "/class/plan/position", position=0)
+    seen = (await room.read_phone())["question"]
+    assert (seen["right"], seen["own"], seen["left_s"] is not None) == (None, 1, True)
+    await room.press_next()
+    await room.press_next()
+    seen = (await room.read_phone())["question"]
+    assert (seen["ask"], seen["right"]) == (room.progress.lesson.question.ask, None)

@@ -156,3 +156,18 @@ async def test_phones_join_in_each_way(serve, open_page, desktop) -> None:
     await phone.get_by_label("Your name").select_option("Zoë Müller")
     await phone.get_by_role("button", name="Join").press("Enter")
     await expect(phone.locator("#name")).to_have_text("Zoë Müller")
+
+
+async def test_renaming_frees_a_name_that_was_picked_by_mistake(room: SmallClass) -> None:
+    await room.join("Lea", device="tablet")
+    await room.do("teacher", "PATCH", f"/class/participants/{room.nodes['Lea']}", name="Leo")
+    leos_address = (await room.do("Lea", "GET", "/class/me"))["address"]
+    await room.do("Lea", "DELETE", "/class/me")
+    await room.join("Lea", device="tablet")
+    await room.join("Leo", device="tablet")
+    room.wait(90)
+    await room.do("teacher", "PUT", "/class/lesson", name="forks")
+    await room.restart()
+    await room.do("teacher", "DELETE", "/class/lesson")
+    assert (await room.do("Lea", "POST", "/class/me/payments", to="Leo", amount="1"))["address"] == leos_address
+    assert (await room.do("Leo", "POST", "/class/me/payments", to="Lea", amount="1"))["address"] != leos_address
