@@ -49,6 +49,7 @@ meter { width: 65% }
   body { margin: 0; padding: 0; font-size: 8.5pt }
   th, td { padding-block: 0.1em }
   .sheet { overflow: visible }
+  .sheet tr > :first-child { position: static }
 }
 """
 

@@ -43,9 +43,9 @@ def is_in_later_network(player):
 
 def check_is_whole(player):
     room = get_room(player.app)
-    names = {node: owner.name for node, owner in room.host.world.tables.owners.items()}
+    names = {student.id: student.name for student in room.roster.select("present")}
     [question] = room.questions.list_all()
-    assert ([*names.values()], [names[node] for node in question.votes]) == (["Ana", "Ben"], ["Ben"])
+    assert ([*names.values()], [names[student] for student in question.list_votes()]) == (["Ana", "Ben"], ["Ben"])
 
 
 @pytest.mark.parametrize("goes_back", [False, True])

@@ -631,7 +631,7 @@ async def test_a_renamed_pupil_keeps_everything_and_a_removed_one_can_return(
     assert (after["name"], after["address"]) == ("Ana R.", before["address"])
     go_on(host, 60)
     assert await ana.do("/class/me/payments", to="ben", amount="1") == 201
-    assert await teacher.do("/join", code=code, name="Ana Ruiz") == 409  # it would be the same key
+    assert await teacher.do("/join/check", code=code, name="Ana Ruiz") == 200  # renaming has freed it
     address = (await ben.read("/class/me"))["address"]
     assert (await teacher.delete(f"{API}/class/participants/1")).status_code == 200
     assert (await ben.get(f"{API}/class/me")).status_code == 403
