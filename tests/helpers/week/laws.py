@@ -131,7 +131,9 @@ async def check_class(desk):
 
     report = await desk.send("GET", "/class/report.csv")
     rows = {row["Name"]: row for row in csv.DictReader(io.StringIO(report.content.decode("utf-8-sig")))}
-    assert {*rows} == {*register.tokens}, f"the class has other members: {[*rows]}, not {[*register.tokens]}"
+    answered = {name for question in register.questions if not question.is_poll for name in question.answers}
+    listed = {*register.tokens, *answered}
+    assert {*rows} == listed, f"the report has other students: {[*rows]}, not {listed}"
     for name, row in rows.items():
         cells = {column.partition(". ")[2]: cell for column, cell in row.items()}
         for question in register.questions:
