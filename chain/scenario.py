@@ -385,12 +385,12 @@ def compute_hash_rates(scenario: Scenario, seed: int) -> dict[NodeId, int]:
 
 
 def compute_stakes(scenario: Scenario) -> tuple[int, ...]:
-    """Return the stake of each node, in units."""
+    """Return the stake of each node, in units. Stakes beyond the last node are left out."""
     nodes = scenario.nodes
     count = scenario.network.nodes
     if not nodes.stakes_coins:
         return (nodes.stake_coins * COIN,) * count
-    return tuple(stake * COIN for stake in nodes.stakes_coins) + (0,) * (count - len(nodes.stakes_coins))
+    return tuple(stake * COIN for stake in nodes.stakes_coins[:count]) + (0,) * (count - len(nodes.stakes_coins))
 
 
 def build(

@@ -6,6 +6,8 @@ from html import escape
 from math import ceil, floor, log10
 from typing import Final, NamedTuple
 
+from app.base.text import wrap
+
 WIDTH: Final = 720
 HEIGHT: Final = 440
 """Without the legend, which is below the plot."""
@@ -40,6 +42,8 @@ class DataSeries(NamedTuple):
     marks: tuple[DataPoint, ...]
     has_line: bool = True
     has_dots: bool = True
+    flagged: tuple[DataPoint, ...] = ()
+    """The points that get an exclamation mark, which a note explains."""
 
 
 def _name_axis(column: str) -> str:
@@ -73,7 +77,7 @@ class _Frame(NamedTuple):
 
 
 def build_svg(
-    title: str, x: str, y: str, series: Sequence[DataSeries], *, words: Sequence[str] = (), note: str = ""
+    title: str, x: str, y: str, series: Sequence[DataSeries], *, words: Sequence[str] = (), notes: Sequence[str] = ()
 ) -> str:
     """Return a chart whose axes start at zero. With ``words``, the x axis shows these at 0, 1, 2 and so on."""
     marks = [mark for line in series for mark in line.marks]
@@ -94,8 +98,8 @@ def build_svg(
     for number, curve in enumerate(series):
         parts += _draw_series(frame, number, curve)
     legend, height = _draw_legend(left, series)
-    if note:
-        legend.append(_write(left, height + 14, note, colour="#555"))
+    for text in (text for note in notes for text in wrap(note, int((WIDTH - left) / LETTER))):
+        legend.append(_write(left, height + 14, text, colour="#555"))
         height += ROW + 4
     style = 'font-family="sans-serif" font-size="13"'
     head = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" {style}>'
@@ -112,6 +116,8 @@ def _draw_series(frame: _Frame, number: int, curve: DataSeries) -> Iterator[str]
             _, high = frame.locate(0, mark.high)
             yield _draw(f"M{across - 3:.1f} {low:.1f}h6m-3 0V{high:.1f}m-3 0h6", _get_colour(number))
         yield _draw_dot(number, across, up)
+        if mark in curve.flagged:
+            yield _write(across + 7, up - 4, "!", colour="#c00000", size=18)
 
 
 def _draw_legend(left: float, series: Sequence[DataSeries]) -> tuple[list[str], int]:

@@ -12,12 +12,14 @@ from app.base.models import Cell, Table
 from app.base.storage.import_export import read_text
 from app.cli.base import json_option, print_json, print_table, print_text, saves_option
 from app.cli.completion import offer
+from app.cli.idle_keys import note_events, note_idle_keys
 from app.cli.root import cli
 from app.cli.run import reopen
 from app.cli.scenario_options import scenario_options
 from app.cli.sources import ignore_protocol, is_scenario, read_scenario, refuse_changes, run_to
 from app.cli.wallet import open_keystore
 from app.run.csv_export import build_csv, make_harmless
+from app.run.faults.verdict_words import describe_failures
 from app.views.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
 from app.views.analytics.readings import Readings
 from app.views.analytics.verdict import NetworkVerdict, build_verdict, describe_weakest, get_mark
@@ -29,6 +31,7 @@ from chain.analytics.market import Signal
 from chain.analytics.portfolio import read_allocation, read_portfolio
 from chain.analytics.tokens import TokenRating, rate_tokens
 from chain.scenario import build
+from chain.simulation.report import compute_verdict
 from chain.simulation.simulation import Simulation
 from chain.units import Address, TimeUs
 from chain.wallet.address import decode_address, is_address
@@ -56,6 +59,8 @@ class AnalysisReport(NamedTuple):
     """What costs each grade the most points."""
     tokens: list[TokenRating]
     allocation: Allocation | None
+    run_verdict: dict[str, Any]
+    """Safety and liveness over the whole run, whereas ``verdict`` describes its end."""
 
 
 @cli.command("analyse", epilog="Example: chainroom analyse classroom --metric fees --metric HashRate")
@@ -120,7 +125,9 @@ def _open_run(run: str, settings: tuple[str, ...]) -> Simulation:
     if not is_scenario(run):
         refuse_changes(None, ignore_protocol(settings))
         return reopen(run).simulation
-    scenario = read_scenario(run, settings)
+    scenario = read_scenario(run, settings, is_final=False)
+    note_idle_keys(settings, scenario)
+    note_events([scenario], scenario.until)
     simulation = build(scenario)
     run_to(simulation, TimeUs(int(scenario.until)))
     return simulation
@@ -171,6 +178,7 @@ def compute_report(
         weakest={name: _describe_grade(readings, grade) for name, grade in readings.grades.items()},
         tokens=rate_tokens(view),
         allocation=read_allocation(view),
+        run_verdict=compute_verdict(simulation.world),
     )
 
 
@@ -190,6 +198,7 @@ def _build_json(report: AnalysisReport) -> Any:
         "signals": report.signals,
         "tokens": report.tokens,
         "allocation": report.allocation,
+        "run_verdict": report.run_verdict,
     }
     if report.portfolio:
         document["portfolio"] = report.portfolio
@@ -231,6 +240,9 @@ def _print_metrics(report: AnalysisReport, metrics: dict[str, Metric], *, is_sel
 
 def _print_summary(report: AnalysisReport) -> None:
     """Print the verdict, a line for each grade, and then their parts."""
+    if failures := describe_failures(report.run_verdict):
+        for line in (*failures, "", "At the end of the run:"):
+            print_text(line)
     print_text(report.verdict.main.sentence)
     for finding in report.verdict.others:
         print_text(f"  {finding.sentence}")

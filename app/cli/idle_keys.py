@@ -1,19 +1,25 @@
-"""Notes on keys of ``--set`` and ``--vary`` that have no effect.
+"""Notes on keys and events that have no effect, or not the expected one.
 
 A note needs no run, so it comes before the work and costs nothing. It is given only if a key is idle in every run of
-the command, whatever the seed. Keys in a scenario's file get none, so that a scenario runs under each protocol.
+the command, whatever the seed. A key in a user's file must also be idle under every protocol, since a scenario is meant
+to run under each of them.
 
 A new key that counts only under certain values of other keys needs a line here.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import Any, Final
 
 import click
+from msgspec.structs import replace
 
 from app.cli.base import note
+from app.run.faults.caveats import list_caveats
 from chain.consensus.registry import ONE_VOTE_EACH, PROTOCOLS
+from chain.errors import InvalidScenario
 from chain.scenario import Scenario, get_consensus_parameters, get_public_scenario, to_table
+from chain.units import NEVER
 
 Reasons = dict[str, str]
 """By key, the end of the sentence "… has no effect"."""
@@ -43,9 +49,42 @@ def note_idle_keys(
     return idle
 
 
+def note_file_keys(keys: Iterable[str], runs: Sequence[Scenario], settings: Iterable[str]) -> None:
+    """Note the keys of a file that have no effect under any protocol, except those that ``settings`` replace."""
+    replaced = {_tidy(setting.partition("=")[0]) for setting in settings}
+    candidates = find_idle_keys(runs[0]).keys() - replaced
+    for key in keys:
+        if key in candidates and all(_explain_always_idle(key, run) for run in runs):
+            note(f"{key} has no effect {_explain_always_idle(key, runs[0])}.")
+
+
+def note_events(runs: Iterable[Scenario], until_us: int = NEVER) -> None:
+    """Note the events that come after the end of the runs, and those whose effect is simplified."""
+    for caveat in list_caveats(runs, until_us):
+        note(caveat)
+
+
+def _explain_always_idle(key: str, scenario: Scenario) -> str:
+    """Return why a key is idle under every protocol; empty if some protocol uses it."""
+    if key.startswith("public."):
+        reason = _explain_always_idle(key.removeprefix("public."), get_public_scenario(scenario))
+        return reason and f"in the public chain {reason}"
+    if general := _collect(_iter_conditions(scenario)).get(key):
+        return general
+    for protocol in PROTOCOLS:
+        with suppress(InvalidScenario):  # the scenario doesn't run under this protocol
+            if key not in find_idle_keys(replace(scenario, consensus=scenario.consensus | {"protocol": protocol})):
+                return ""
+    return find_idle_keys(scenario)[key]
+
+
+def _collect(conditions: Iterable[tuple[str, bool, str]]) -> Reasons:
+    return {key: reason for keys, is_idle, reason in conditions if is_idle for key in keys.split()}
+
+
 def find_idle_keys(scenario: Scenario) -> Reasons:
     """Return the keys that a run of a scenario ignores, because of its other keys."""
-    reasons = {key: reason for keys, is_idle, reason in _iter_conditions(scenario) if is_idle for key in keys.split()}
+    reasons = _collect(_iter_conditions(scenario)) | _collect(_iter_protocol_conditions(scenario))
     if scenario.access.kind == "hybrid":
         public = find_idle_keys(get_public_scenario(scenario))
         reasons |= {f"public.{key}": f"in the public chain {reason}" for key, reason in public.items()}
@@ -77,7 +116,6 @@ def _iter_conditions(scenario: Scenario) -> Iterator[tuple[str, bool, str]]:
     nodes = scenario.nodes
     yield _HASH_RATES, bool(nodes.hash_rates_per_s), "while nodes.hash_rates_per_s is set"
     yield "nodes.stake_coins", bool(nodes.stakes_coins), "while nodes.stakes_coins is set"
-    yield from _iter_protocol_conditions(scenario)
 
 
 def _iter_protocol_conditions(scenario: Scenario) -> Iterator[tuple[str, bool, str]]:

@@ -24,13 +24,14 @@ from app.cli.base import (
     show_progress,
 )
 from app.cli.completion import offer
-from app.cli.idle_keys import note_idle_keys
+from app.cli.idle_keys import note_events, note_idle_keys
 from app.cli.root import cli
 from app.cli.scenario_options import protocol_file_option, scenario_options
 from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to, sets_chain_id
 from app.cli.traces import print_trace, printing_trace, read_request, trace_options
 from app.run.destroying import Request, write_save
 from app.run.faults.syntax import add_faults, write_fault
+from app.run.faults.verdict_words import describe_failures, format_seconds, name_liveness, name_safety
 from app.run.saves.starting import name_chain
 from app.run.sharing import is_line
 from app.run.snapshots.checkpoints import Checkpoints
@@ -76,6 +77,7 @@ def run(
     if save is not None:
         check_name(save) if force else check_is_free(save)
     note_idle_keys(settings, described)
+    note_events([described], until_us)
     started_s = time.perf_counter()
     simulation = build(described if sets_chain_id(scenario, settings) else name_chain(described, seed), seed)
     checkpoints = None if save is None else Checkpoints()
@@ -121,8 +123,12 @@ def _describe_energy(report: dict[str, Any]) -> str:
 
 
 def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
-    """Print the report of a run as a table."""
+    """Print the report of a run as a table, after any failure of safety or liveness."""
+    verdict = report["verdict"]
+    for sentence in describe_failures(verdict):
+        print_text(sentence)
     blocks = report["blocks"]
+    limit = " up to the last block" if verdict["halted_seconds"] and blocks["canonical"] else ""
     reorgs = report["reorgs"]
     transactions = report["transactions"]
     finality = report["finality"]
@@ -132,16 +138,22 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
             ("scenario", f"{report['scenario']}, seed {report['seed']}"),
             ("consensus", f"{report['consensus']}, {report['nodes']} node{'s' if report['nodes'] != 1 else ''}"),
             ("time", f"{format_time(round(report['virtual_seconds'] * 10**6))}, in {report['wall_seconds']:.2f} s"),
+            ("safety", name_safety(verdict)),
+            ("liveness", f"{name_liveness(verdict)}, longest gap {format_seconds(verdict['longest_gap_seconds'])}"),
             (
                 "blocks",
                 f"{blocks['canonical']} canonical, {blocks['stale']} stale ({100 * blocks['stale_rate']:.2f} % of "
-                f"{blocks['proposed']}), growing every {_show(blocks['interval_mean_seconds'], 's')}",
+                f"{blocks['proposed']}), growing every {_show(blocks['interval_mean_seconds'], 's')}{limit}",
             ),
             ("reorgs", f"{reorgs['count']}, deepest {reorgs['max_depth']}"),
             ("transactions", ", ".join(f"{count} {state}" for state, count in transactions.items())),
             (
                 "finality",
                 f"{finality['kind']}, height {finality['height']}, lag {_show(finality['lag_seconds_mean'], 's')}",
+            ),
+            (
+                "not final",
+                f"{plural(verdict['payments_not_final'], 'payment')} at the end; the lag covers only final blocks",
             ),
             (
                 "propagation",
@@ -165,7 +177,7 @@ def _describe_fault(found: dict[str, Any]) -> str:
         after = f"recovered after {recovery:.1f} s"
     else:
         after = "not recovered" if is_over else "still active"
-    return f"{fault}: {stood}; {after}"
+    return f"{fault}: {stood} during the fault; {after}"
 
 
 def _show(value: float | None, unit: str) -> str:

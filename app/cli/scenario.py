@@ -51,9 +51,12 @@ def show_scenario(scenario: str, as_json: bool) -> None:
 @scenario_options
 def check_scenario(scenario: str, settings: tuple[str, ...]) -> None:
     """Check that SCENARIO is valid. An error names the invalid key and the allowed values."""
+    from app.cli.idle_keys import note_events, note_idle_keys
     from app.cli.sources import read_scenario
     from chain.scenario import build
 
-    checked = read_scenario(scenario, settings)
+    checked = read_scenario(scenario, settings, is_final=False)
+    note_idle_keys(settings, checked)
+    note_events([checked], checked.until)
     build(checked)
     print_text(f"{checked.name} is valid and has {checked.network.nodes} nodes.")

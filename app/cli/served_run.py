@@ -14,7 +14,7 @@ from app.base.storage.errors import StorageError
 from app.base.storage.installation import name_command
 from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.cli.base import note
-from app.cli.idle_keys import note_idle_keys
+from app.cli.idle_keys import note_events, note_idle_keys
 from app.cli.protocol_files import leave_out_files
 from app.cli.scenario_options import list_short_options
 from app.cli.sources import ignore_protocol, is_scenario, link_source, read_save, read_scenario, refuse_changes
@@ -105,6 +105,7 @@ def _open_requested(
         asked = wanted
         wanted = to_dev_chain(asked) if request.is_dev else asked
         note_idle_keys(request.settings, asked, [wanted])
+        note_events([wanted])
     if request.is_dev and request.source == LAST:
         wanted = _find_dev_chain(saves) or wanted
     resumed = _find_killed(request, wanted, killed)

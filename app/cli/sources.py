@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from difflib import get_close_matches
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 import click
 from msgspec.structs import replace
@@ -23,7 +24,7 @@ from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import BEFORE, LAST, SaveDocument, Saves, read_save_file
 from app.base.storage.texts import read_text
 from app.cli.base import PROTOCOL_KEY, note, open_saves, show_progress
-from app.cli.idle_keys import note_idle_keys
+from app.cli.idle_keys import note_events, note_file_keys, note_idle_keys
 from app.cli.protocol_files import leave_out_files
 from app.cli.scenario_options import SHORT_FOR, list_short_options, note_own_protocol
 from app.run.new_run import warn_of_line, warn_of_memory
@@ -131,19 +132,39 @@ def find_scenario(source: str) -> Path:
 def read_scenario(source: str, settings: Sequence[str] = (), *, is_final: bool = True) -> Scenario:
     """Read a scenario and apply settings. Notes if it needs very much memory, and the settings without effect.
 
-    Unless it ``is_final``, the caller changes it further, and then calls ``note_idle_keys``.
+    Unless it ``is_final``, the caller changes it further, and then calls ``note_idle_keys`` and ``note_events``.
     Raises MissingFile, StorageError, InvalidScenario.
     """
+    scenario, keys = read_scenario_and_keys(source, settings)
+    note_file_keys(keys, [scenario], settings)
+    if is_final:
+        note_idle_keys(settings, scenario)
+        note_events([scenario])
+    return scenario
+
+
+def read_scenario_and_keys(source: str, settings: Sequence[str]) -> tuple[Scenario, list[str]]:
+    """Return a scenario with its settings applied, and the keys in its file unless it is a shipped one."""
     path = find_scenario(source)
+    text = read_text(path, SCENARIO_LIMIT_BYTES)
+    is_shipped = path.parent == get_shipped_scenarios()
     name = remove_suffix(path.name, _SCENARIO_SUFFIX if has_suffix(path.name, _SCENARIO_SUFFIX) else path.suffix)
-    scenario = apply_settings(load_scenario(read_text(path, SCENARIO_LIMIT_BYTES), name), settings)
-    if scenario.kind and (scenario.kind == "lesson" or path.parent != get_shipped_scenarios()):
+    scenario = apply_settings(load_scenario(text, name), settings)
+    if scenario.kind and (scenario.kind == "lesson" or not is_shipped):
         scenario = replace(scenario, is_own=True)
     if warning := warn_of_memory(scenario):
         note(warning)
-    if is_final:
-        note_idle_keys(settings, scenario)
-    return scenario
+    if is_shipped:
+        return scenario, []
+    with TomlReader(InvalidScenario, text) as reader:
+        return scenario, list(_iter_keys(reader.parse()))
+
+
+def _iter_keys(table: dict[str, Any], prefix: str = "") -> Iterator[str]:
+    for key, value in table.items():
+        yield prefix + key
+        if isinstance(value, dict):
+            yield from _iter_keys(value, f"{prefix}{key}.")
 
 
 def sets_chain_id(source: str, settings: Sequence[str]) -> bool:

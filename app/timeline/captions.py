@@ -13,7 +13,7 @@ from app.run.blocks.earnings import find_reward_status
 from app.run.blocks.heads import get_canonical, get_running_heads
 from app.run.blocks.healings import find_healing
 from app.run.blocks.known_chain import KnownChain
-from app.run.commands.command_words import describe_recorded, find_transaction
+from app.run.commands.command_words import explain_recorded, find_transaction
 from app.run.faults.side_words import describe_sides
 from app.run.faults.sides import is_disrupted, list_sides
 from app.run.lesson_records import read_record
@@ -141,7 +141,7 @@ def _describe_run(session: Session, since_us: int, *, has_commands: bool) -> Run
     if attack := _describe_attack(session, commanded_us):
         return attack
     if session.hurried_speed and command is not None:
-        return RunCaption(describe_recorded(session, command, at_us))
+        return RunCaption(explain_recorded(session, command, at_us))
     newest = get_newest(world, at_us)
     change = next(reversed(get_log(world).get_until(at_us)), None)
     sides = list_sides(world, at_us)
@@ -158,7 +158,7 @@ def _describe_run(session: Session, since_us: int, *, has_commands: bool) -> Run
     is_recent = at_us - max(time_us, commanded_us) < stays_us
     if is_recent or not (newest.height or is_disrupted(sides)):
         if command is not None and commanded_us > time_us:
-            return RunCaption(describe_recorded(session, command, at_us))
+            return RunCaption(explain_recorded(session, command, at_us))
         if text:
             return RunCaption(text)
     if is_disrupted(sides):

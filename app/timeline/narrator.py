@@ -7,7 +7,7 @@ from typing import Final
 from app.base.formatting import to_sentence
 from app.run.actions.language import Plan, parse_actions
 from app.run.advice import explain_mistake
-from app.run.commands.command_words import describe_recorded, find_transaction
+from app.run.commands.command_words import explain_recorded, find_transaction
 from app.run.faults.liveness import is_halted
 from app.run.payments.transaction_view import Submission, TransactionView, TransactionViews
 from app.run.session import Session
@@ -141,7 +141,7 @@ class Narrator:
             if view := find_transaction(world, index, at_us):
                 self._followed[index] = view.submission, _read_news(view)
         for _, index in sorted(events, key=lambda event: event[0]):
-            yield at_us, describe_recorded(self.session, index, at_us)
+            yield at_us, explain_recorded(self.session, index, at_us)
 
     def _advance(self, until_us: TimeUs) -> Iterator[str]:
         """Run until a time, perform the actions that are due, and yield the reasons for refusals."""

@@ -9,27 +9,24 @@ from typing import Final
 import numpy as np
 
 from chain.analytics.thresholds import find_quorum
-from chain.analytics.view import BlockWindow, Missing, is_on_demand
+from chain.analytics.view import BlockWindow, Missing
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.gasper import GasperRules
 from chain.consensus.proof_of_authority import CliqueRules
 from chain.consensus.validators import Holdings
 from chain.simulation.facts import is_never_final
 from chain.simulation.fault_base import read_span
 from chain.simulation.fault_kinds import ClockSkew
+from chain.simulation.halts import MIN_DELAY_US, count_intervals_to_finality, is_on_demand
+from chain.simulation.safety import list_conflicting_finals
 from chain.simulation.world import World
 from chain.units import SECOND
 
 SYNC_INTERVALS: Final = 3
 """After this many block intervals, a node that lacks a block is out of sync."""
-MIN_DELAY_US: Final = 2 * SECOND
-"""No shorter delay counts as late, however short the block interval is."""
 MIN_BLOCKS: Final = 30
 """Lost blocks are compared with at least this many."""
-FINALITY_EPOCHS: Final = 4
-"""Gasper finalizes its first checkpoint after four epochs, and later ones within three."""
 
 
 def get_interval_us(view: BlockWindow) -> int:
@@ -189,17 +186,7 @@ def count_conflicting_nodes(view: BlockWindow) -> int:
     world = view.world
     if world.consensus.rules.finality is Finality.DEPTH:
         raise Missing("confirmations make no block final for good")
-    path = view.reader.path
-    published = world.tree.records[: world.tree.count_published(view.at_us)]
-    rivals = [record for record in published if record.height < len(path) and path[record.height] is not record]
-    abandoned = {record.index for record in rivals}
-    is_suspect = np.zeros(world.node_count, dtype=np.bool_)
-    for record in rivals:  # asking every node would take long in large networks
-        if record.final_us is not None or (record.parent is not None and record.parent.index in abandoned):
-            is_suspect |= record.known_us <= view.at_us
-    nodes = [node for node in world.network.links.get_online(view.at_us).tolist() if is_suspect[node]]
-    finals = (world.view(node, view.at_us).get_finalized().get_ancestor(view.head.height) for node in nodes)
-    heights = [final.height for final in finals if final.index in abandoned]
+    heights = [final.height for final in list_conflicting_finals(world, view.reader.path, view.at_us)]
     view.note_blocks(heights)
     return len(heights)
 
@@ -233,17 +220,7 @@ def measure_finality_overdue(view: BlockWindow) -> float:
     if view.get_head().height - final.height <= max(1, world.consensus.depth):
         return 0
     behind = (view.head.published_us - final.published_us) / world.consensus.rules.interval_us
-    return max(0, behind - _count_intervals_to_finality(world, holders=len(view.get_power().amounts)))
-
-
-def _count_intervals_to_finality(world: World, holders: int) -> int:
-    """Return the number of block intervals within which a working network makes a block final."""
-    rules = world.consensus.rules
-    if isinstance(rules, GasperRules):
-        return FINALITY_EPOCHS * rules.constants.slots_per_epoch
-    if isinstance(rules, DelegatedRules):
-        return 2 * holders * rules.parameters.repetitions
-    return 2 * max(1, world.consensus.depth)
+    return max(0, behind - count_intervals_to_finality(world, holders=len(view.get_power().amounts)))
 
 
 def measure_running_power(view: BlockWindow) -> float:

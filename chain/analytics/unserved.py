@@ -7,9 +7,10 @@ import numpy as np
 
 from chain.analytics.backlog import GRACE_US
 from chain.analytics.health import get_sync_delay_us
-from chain.analytics.view import BlockWindow, is_on_demand
+from chain.analytics.view import BlockWindow
 from chain.economy.traffic import NOT_WAITING, People
 from chain.node.transaction_records import TransactionRecord
+from chain.simulation.halts import is_on_demand
 from chain.units import NEVER
 
 MIN_PAYMENTS: Final = 20

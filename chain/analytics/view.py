@@ -12,12 +12,12 @@ import numpy.typing as npt
 from chain.analytics.outcomes import Outcomes
 from chain.analytics.reader import KINDS, BranchReader, ColumnTable, get_events
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.mining import HashingRules
 from chain.consensus.validators import Holdings
 from chain.economy.application import Application, Deploy
 from chain.errors import ChainroomError
 from chain.ledger.actions import Call, Create
 from chain.node.transaction_records import TransactionRecord
+from chain.simulation.halts import is_on_demand
 from chain.simulation.world import World
 from chain.theory.lending import WAD
 from chain.units import COIN, DAY, NEVER, SECOND, TimeUs
@@ -85,12 +85,6 @@ def find_latest(blocks: Array, heights: Array) -> Array:
     """Return the index of the latest row up to each height, or of the first row if there is none."""
     indices: Array = np.maximum(np.searchsorted(blocks, heights, "right") - 1, 0)
     return indices
-
-
-def is_on_demand(world: World) -> bool:
-    """Return whether blocks are made only on request."""
-    rules = world.consensus.rules
-    return isinstance(rules, HashingRules) and rules.parameters.mining == "manual"
 
 
 def get_recent_span_us(world: World) -> int:

@@ -21,7 +21,7 @@ from chain.lab.attack_cost import compute_majority_cost, compute_nakamoto_coeffi
 from chain.lab.energy import MODELLED, get_network
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.joining import Joining
-from chain.simulation.report import compute_blocks, compute_energy_kwh, compute_final_times
+from chain.simulation.report import compute_blocks, compute_energy_kwh, compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
 from chain.units import NEVER, SECOND, TimeUs, format_time
 
@@ -63,6 +63,10 @@ class Comparison:
     def protocol(self) -> str:
         """The protocol being run, or the last one."""
         return self.protocols[min(len(self.scores), len(self.protocols) - 1)]
+
+    def list_scenarios(self) -> list[Scenario]:
+        """Return the scenario under each protocol."""
+        return [apply_settings(self.scenario, {"consensus.protocol": protocol}) for protocol in self.protocols]
 
     def get_progress(self) -> float:
         """Return the progress from 0 to 1, in virtual time."""
@@ -153,6 +157,7 @@ def compute_score(simulation: Simulation) -> dict[str, Any]:
         "nakamoto_coefficient": compute_nakamoto_coefficient(holdings),
         "nakamoto_rule": describe_holdings(holdings),
         "majority_cost": compute_majority_cost(holdings, getattr(parameters, "joules_per_terahash", 50)),
+        **compute_verdict(world),
     }
 
 

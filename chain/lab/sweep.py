@@ -25,6 +25,17 @@ PAYMENT_BYTES: Final = 522
 """Mean size of a transaction in Bitcoin's blocks of 2015 (chain/lab/pool_race.py)."""
 PROVENANCE: Final = ("scenario_hash", "rules_version")
 """Columns that tell which scenario and rules a row comes from."""
+VERDICT_COLUMNS: Final = (
+    "conflicting_final_blocks",
+    "lost_confirmed_blocks",
+    "conflicting_nodes",
+    "longest_gap_seconds",
+    "halted_seconds",
+    "finality_stuck_seconds",
+    "payments_not_final",
+    "has_halted",
+)
+"""The last columns, which tables up to release 0.8.0 lack. The very last has one digit, so it can't be half written."""
 WORKER_KILLED: Final = "A worker process was ended from outside, perhaps by the system for lack of memory."
 Row = dict[str, Any]
 Varied = Mapping[str, Sequence[Any]]
@@ -84,9 +95,11 @@ def compute_result(trial: Trial, measures: Sequence[Measure] = _measures) -> Tri
     score = compute_score(simulation)
     key = trial.get_key()
     capacity = score["blocks"] * scenario.network.block_bytes / PAYMENT_BYTES * SECOND / max(1, trial.until_us)
-    numbers = {name: value for name, value in score.items() if not isinstance(value, str | dict)}
+    numbers = {name: value for name, value in score.items() if not isinstance(value, str | dict | list)}
+    numbers["has_halted"] = int(bool(score["halts"]))
+    verdict = {name: numbers.pop(name) for name in VERDICT_COLUMNS}
     names = {name: value for name, value in key.items() if name not in PROVENANCE}
-    row = names | numbers | {"capacity_per_s": capacity} | key
+    row = names | numbers | {"capacity_per_s": capacity} | key | verdict
     for measure in measures:
         found = measure(simulation)
         row |= found if isinstance(found, Mapping) else {getattr(measure, "__name__", "measure"): found}

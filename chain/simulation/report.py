@@ -13,8 +13,10 @@ from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.facts import compute_wait, find_resumption, find_split_off
 from chain.simulation.faults import ActiveFault
+from chain.simulation.halts import Gap, list_finality_stalls, list_gaps, list_halts
 from chain.simulation.joining import Joining
 from chain.simulation.reorgs import find_reorgs
+from chain.simulation.safety import count_lost_finals, list_conflicting_finals
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import MILLISECOND, NEVER, SECOND, TimeUs
@@ -43,7 +45,51 @@ def compute_report(simulation: Simulation) -> dict[str, Any]:
         "supply": world.ledger.state(best.hash).compute_total_balance(),
         "energy_kwh": compute_energy_kwh(world),
         "faults": [compute_fault(world, fault, canonical) for fault in world.faults],
+        "verdict": compute_verdict(world),
     }
+
+
+def compute_verdict(world: World) -> dict[str, Any]:
+    """Return whether a run has stayed safe and kept going. Every summary of a run takes these figures from here."""
+    canonical = Joining(world).list_chain()
+    path = [world.tree.records[0], *canonical]
+    lost = count_lost_finals(world, path)
+    is_guaranteed = world.consensus.rules.finality is not Finality.DEPTH
+    gaps = list_gaps(world, canonical)
+    halts = {"blocks": list_halts(world, gaps), "finality": list_finality_stalls(world, gaps)}
+    return {
+        "conflicting_final_blocks": lost if is_guaranteed else 0,
+        "lost_confirmed_blocks": 0 if is_guaranteed else lost,
+        "conflicting_nodes": len(list_conflicting_finals(world, path, world.now_us)) if lost else 0,
+        "longest_gap_seconds": max(gap.span_us for gap in (*gaps, *halts["finality"])) / SECOND,
+        "halted_seconds": sum(gap.span_us for gap in halts["blocks"]) / SECOND,
+        "finality_stuck_seconds": sum(gap.span_us for gap in halts["finality"]) / SECOND,
+        "payments_not_final": _count_not_final(world, canonical),
+        "halts": [
+            {
+                "of": kind,
+                "from_seconds": gap.since_us / SECOND,
+                "seconds": gap.span_us / SECOND,
+                "is_ongoing": gap.until_us == world.now_us and _is_still_waiting(world, kind, gaps[-1]),
+            }
+            for kind, periods in halts.items()
+            for gap in periods
+        ],
+    }
+
+
+def _is_still_waiting(world: World, kind: str, last: Gap) -> bool:
+    """Return false if progress has resumed at the very end, as it can where slots begin at round times."""
+    if kind == "blocks":
+        return last.span_us > 0
+    return world.get_finalized() is world.get_finalized(TimeUs(min(last.since_us, world.now_us - 1)))
+
+
+def _count_not_final(world: World, canonical: list[BlockRecord]) -> int:
+    """Return the number of transactions that the mean time until finality leaves out."""
+    timed = zip(canonical, compute_final_times(world, canonical), strict=False)
+    final = {record.index for record, final_us in timed if final_us < NEVER}
+    return sum(final.isdisjoint(record.blocks) for record in world.transactions.get_recent(-1, world.now_us))
 
 
 def compute_fault(world: World, fault: ActiveFault, canonical: list[BlockRecord]) -> dict[str, Any]:

@@ -3,7 +3,7 @@
 import csv
 import json
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -11,12 +11,11 @@ from typing import Any
 import click
 from click.core import ParameterSource
 
-from app.base.formatting import plural
+from app.base.formatting import plural, to_sentence
 from app.base.storage.atomic import explain_errors, write_new
 from app.base.storage.database import get_free_name, lock_file
 from app.base.storage.saves import SaveDocument
 from app.cli.base import (
-    PROTOCOL_KEY,
     json_option,
     note,
     print_result,
@@ -26,15 +25,23 @@ from app.cli.base import (
     show_progress,
 )
 from app.cli.completion import offer
-from app.cli.idle_keys import note_idle_keys
+from app.cli.idle_keys import note_events, note_file_keys, note_idle_keys
 from app.cli.lab import lab
 from app.cli.protocol_files import resolve_protocol, resolve_value
 from app.cli.scenario_options import scenario_options
-from app.cli.sources import ignore_protocol, is_scenario, read_save, read_scenario, refuse_changes
+from app.cli.sources import (
+    ignore_protocol,
+    is_scenario,
+    read_save,
+    read_scenario,
+    read_scenario_and_keys,
+    refuse_changes,
+)
 from app.views.lab.cluster import WorkInterrupted
-from app.views.lab.scoreboard import MEASURES
+from app.views.lab.scoreboard import MEASURES, describe_failed_runs
 from app.views.lab.sweep_plot import choose_plot, draw_sweep
 from app.views.lab.sweep_table import read_table, write_table
+from app.views.lab.sweep_verdict import describe_unmeasured, list_failures
 from app.views.lab.workers import work_on
 from chain.consensus.protocol_file import find_file_name
 from chain.errors import InvalidInput
@@ -42,6 +49,7 @@ from chain.lab.compare import Comparison
 from chain.lab.futures import Future, open_run, run_future, summarize
 from chain.lab.sweep import (
     PROVENANCE,
+    VERDICT_COLUMNS,
     Row,
     Trial,
     TrialResult,
@@ -54,7 +62,7 @@ from chain.lab.sweep import (
 from chain.replay import record
 from chain.scenario import apply_settings, build
 from chain.schema import suggest
-from chain.units import TimeUs, parse_span
+from chain.units import Span, TimeUs, parse_span
 
 PROGRESS_STEPS = 1000
 SHIPPED = {"scaling": ("network.block_bytes=250000,1000000,4000000", "consensus.interval=600s,150s,60s,30s,15s")}
@@ -70,22 +78,34 @@ further_protocol_option = click.option(
     epilog="Example: chainroom lab compare classroom --consensus proof-of-work,tendermint,raft --seed 7 --until 1h",
 )
 @click.argument("scenario", shell_complete=offer("scenario"))
-@click.option("--consensus", "listed", required=True, metavar="A,B,C", help="Protocols to compare: names or .py files.")
+@click.option(
+    "--consensus",
+    "listed",
+    required=True,
+    multiple=True,
+    metavar="A,B,C",
+    help="Protocols to compare: names or .py files.",
+)
 @seed_option
 @click.option("--until", metavar="SPAN", default="1h", show_default=True, help="Virtual time to run each protocol.")
 @partial(scenario_options, protocol_option=further_protocol_option)
 @json_option
 def compare_protocols(
-    scenario: str, listed: str, seed: int | None, until: str, settings: tuple[str, ...], as_json: bool
+    scenario: str, listed: tuple[str, ...], seed: int | None, until: str, settings: tuple[str, ...], as_json: bool
 ) -> None:
     """Run SCENARIO under several protocols with the same seed, payments and network, and print a scoreboard."""
-    protocols = tuple(resolve_protocol(name.strip()) for name in listed.split(",") if name.strip())
+    protocols: tuple[str, ...] = ()
+    for option in listed:
+        names = [resolve_protocol(name.strip()) for name in option.split(",") if name.strip()]
+        protocols += tuple(name for name in names if name not in protocols)
     described = read_scenario(scenario, settings, is_final=False)
     chosen = described.consensus.get("protocol", "")
     if find_file_name(chosen) and chosen not in protocols:
         protocols = (chosen, *protocols)
     comparison = Comparison(described, protocols, seed, TimeUs(parse_span(until)))
-    note_idle_keys(settings, described, [apply_settings(described, {PROTOCOL_KEY: name}) for name in protocols])
+    runs = comparison.list_scenarios()
+    note_idle_keys(settings, described, runs)
+    note_events(runs, comparison.until_us)
     with show_progress("comparing", PROGRESS_STEPS) as advance:
         while not comparison.advance():
             advance(int(comparison.get_progress() * PROGRESS_STEPS))
@@ -97,7 +117,13 @@ def compare_protocols(
         f"energy: {score['energy_real_network']}"
         for score in comparison.scores
     )
-    print_result(as_json, comparison.scores, build_table(comparison.scores), *notes)
+    failures = describe_failed_runs(comparison.scores)
+    legend = [
+        f"Each run lasted {Span(comparison.until_us)}. Waits are mean / median, without the payments still waiting."
+    ]
+    if failures:
+        legend.append("! marks an average from a run that failed. It does not show how fast the protocol is.")
+    print_result(as_json, comparison.scores, *failures, build_table(comparison.scores), *legend, *notes)
 
 
 def build_table(scores: list[dict[str, Any]]) -> list[tuple[str, ...]]:
@@ -178,7 +204,7 @@ def sweep_settings(
     settings: tuple[str, ...],
 ) -> None:
     """Run SCENARIO with all combinations of settings. An interrupted sweep continues where it stopped."""
-    described = read_scenario(scenario, settings, is_final=False)
+    described, file_keys = read_scenario_and_keys(scenario, settings)
     varied = dict[str, list[str]]()
     for key, _, values in (option.partition("=") for option in vary or SHIPPED.get(described.name, ())):
         known = varied.setdefault(key.strip(), [])
@@ -196,15 +222,22 @@ def sweep_settings(
         raise InvalidInput("--plot", plot, f"two of {', '.join(columns)}{suggest(unknown[0], columns)}")
     combinations = [apply_settings(described, dict(trial.settings)) for trial in trials if trial.seed == 1]
     idle = note_idle_keys(settings, described, combinations, varied)
+    note_file_keys(file_keys, combinations, [*settings, *varied])
+    note_events(combinations, until_us)
     try:
         rows, computed = fill_table(table, columns, trials, dask)
     except WorkInterrupted as error:
         raise WorkInterrupted(f"{error} The same command continues the sweep in {table}.") from None
+    for failure in list_failures(rows):
+        print_text(to_sentence(failure))
     print_text(f"{plural(len(rows), 'row')} in {table}")
+    if unmeasured := describe_unmeasured(rows):
+        note(f"{unmeasured} To measure them, name a new file with --csv.")
+        columns = [column for column in columns if column not in VERDICT_COLUMNS]
     for refusal in list_refusals(computed, varied):
         note(refusal)
     results = dict.fromkeys(list_flat_keys(rows, columns, varied), "results")
-    if (svg is not None or is_plot_chosen) and y not in (*varied, "seed"):
+    if (svg is not None or is_plot_chosen) and y in columns and y not in (*varied, "seed"):
         results = dict.fromkeys(list_flat_keys(rows, [*varied, "seed", y], varied), y) | results
     for key, result in results.items():
         if key not in idle:
@@ -225,19 +258,20 @@ def fill_table(
     key = trials[0].get_key()
     with lock_file(path), explain_errors(path, "cannot be written: %s", is_writing=True):
         head, found = read_table(path, columns, key)
-        has_columns = {*columns} <= {*head}
+        has_columns = {*columns} - {*VERDICT_COLUMNS} <= {*head}
         is_current = has_columns and all(row[column] == str(key[column]) for row in found for column in PROVENANCE)
         rows = dict[tuple[str, ...], Row]()
         earlier = None
         if is_current:
             columns = columns + [name for name in head if name not in columns]  # what the user has added is kept
             for row in found:
-                rows[tuple(row[column] for column in key)] = row
+                rows[tuple(row[column] for column in key)] = dict.fromkeys(VERDICT_COLUMNS, "") | row
         else:
             earlier = get_free_name(path, "earlier")
         write_table(path, columns, rows.values(), earlier)
         if earlier is not None:
             print_text(f"{path} had results of another scenario or release, which are now in {earlier.name}.")
+        _note_other_rows(path, [row for name, row in rows.items() if name not in keys], list(key), keys)
         missing = [trial for name, trial in keys.items() if name not in rows]
         results = _repeat_events([trial for name, trial in keys.items() if name in rows])
         with show_progress("running", len(missing)) as advance, path.open("a", encoding="utf-8", newline="") as file:
@@ -250,6 +284,18 @@ def fill_table(
                 advance(number)
         write_table(path, columns, ({name: rows[name] for name in keys} | rows).values())
     return [rows[name] for name in keys], results
+
+
+def _note_other_rows(path: Path, others: list[Row], columns: list[str], keys: Iterable[tuple[str, ...]]) -> None:
+    """Note the rows that belong to no trial of this sweep. ``keys`` are the trials' values in ``columns``."""
+    if not others:
+        return
+    asked = dict(zip(columns, map(set, zip(*keys, strict=True)), strict=True))
+    differing = [column for column in columns if any(row[column] not in asked[column] for row in others)]
+    note(
+        f"{path} also contains {plural(len(others), 'row')} with other values of {' or '.join(differing)}. "
+        "Such rows stay at the end of the file, and are left out of this sweep's summary and plot."
+    )
 
 
 def _repeat_events(finished: Sequence[Trial]) -> list[TrialResult]:

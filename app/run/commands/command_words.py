@@ -13,6 +13,7 @@ from app.base.formatting import format_coins, format_hashes, format_span, join_n
 from app.run.address_holders import Holders
 from app.run.blocks.movements import read_transfer
 from app.run.commands.command_sentences import ENDINGS, choose_sentences
+from app.run.faults.caveats import describe_simplification
 from app.run.faults.fault_words import NameNode, describe_fault, is_link, list_locations, name_location, name_nodes
 from app.run.payments.action_words import describe_action
 from app.run.payments.transaction_view import TransactionView, TransactionViews, find_submission
@@ -49,6 +50,13 @@ def describe_recorded(session: Session, index: int, at_us: TimeUs) -> str:
     if view is not None:
         return _describe_transaction(session, index, view)
     return describe_command(world, world.history.commands[index], _find_actor(session, index))
+
+
+def explain_recorded(session: Session, index: int, at_us: TimeUs) -> str:
+    """Return ``describe_recorded``, followed by any simplification that changes the command's effect."""
+    world = session.simulation.world
+    simplification = describe_simplification(world.history.commands[index], world.consensus.name)
+    return f"{describe_recorded(session, index, at_us)} {simplification}".rstrip()
 
 
 def describe_command(world: World, command: c.Command, who: str = NOBODY) -> str:

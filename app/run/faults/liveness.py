@@ -17,20 +17,17 @@ from app.run.reasons import Halted, Partitioned, TooFewValidators, Turnout
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent, HashingRules
 from chain.network.topology import IntArray
+from chain.simulation.halts import HALTED_INTERVALS, is_on_demand
 from chain.simulation.world import World
 from chain.units import TimeUs
 
-HALTED_INTERVALS: Final = 6
-"""Intervals without a block after which a chain is called halted. Single validators often miss their turn."""
 SAFE_SHARE: Final = Fraction(2, 3)
 """Where every side of a partition makes blocks, one with more than this share can count on its branch to win."""
 
 
 def get_interval_us(world: World) -> int | None:
     """Return the protocol's target block interval; None if blocks are mined manually."""
-    rules = world.consensus.rules
-    is_manual = isinstance(rules, HashingRules) and rules.parameters.mining == "manual"
-    return None if is_manual else rules.interval_us
+    return None if is_on_demand(world) else world.consensus.rules.interval_us
 
 
 _latest_groups = per_world(list[tuple[object, object, IntArray]])

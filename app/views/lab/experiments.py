@@ -15,7 +15,7 @@ from app.run.attacks import describe_attack, get_beginning
 from app.run.attacks.base import AttackStatus, get_share
 from app.run.faults.byzantine import list_dishonest
 from app.run.faults.syntax import write_fault
-from app.views.lab.scoreboard import Score, name_protocol
+from app.views.lab.scoreboard import Score, describe_failed_runs, has_failed, name_protocol
 from chain.simulation.commands import DoubleSpend
 from chain.simulation.facts import compute_heads, compute_reward_shares
 from chain.simulation.world import World
@@ -126,9 +126,19 @@ BAR_CELLS: Final = 10
 
 def summarize_scores(scores: Sequence[Score]) -> ExperimentResult:
     """Return the time to finality under each protocol."""
-    waits = [(name_protocol(score["protocol"], BAR_CELLS), score["finality_seconds_mean"]) for score in scores]
-    bars = tuple(Bar(name, (wait or 0,), f"{wait:.3g} s" if wait else "not yet") for name, wait in waits)
-    return ExperimentResult(f"{plural(len(scores), 'protocol')} compared. Press enter for all figures.", bars)
+    failures = describe_failed_runs(scores)
+    text = f"{plural(len(scores), 'protocol')} compared. Press enter for all figures."
+    if len(failures) > 1:
+        failures = [f"Safety or liveness failed under {len(failures)} protocols."]
+    return ExperimentResult(" ".join([*failures, text]), tuple(map(_build_wait_bar, scores)))
+
+
+def _build_wait_bar(score: Score) -> Bar:
+    name = name_protocol(score["protocol"], BAR_CELLS)
+    if has_failed(score):
+        return Bar(name, (0,), "halted" if score["halted_seconds"] else "failed")
+    wait = score["finality_seconds_mean"]
+    return Bar(name, (wait or 0,), f"{wait:.3g} s" if wait else "not yet")
 
 
 def summarize_sizes(rows: list[dict[str, Any]], network: str) -> ExperimentResult:

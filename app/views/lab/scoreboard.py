@@ -12,6 +12,7 @@ from app.base.commands import name_key
 from app.base.formatting import format_count
 from app.base.models import Cell, Column, Explanation, Table
 from app.run.csv_export import build_csv
+from app.run.faults.verdict_words import describe_failures, format_seconds, name_liveness, name_safety
 from app.run.protocols.presentation import find_presentation
 
 Score = dict[str, Any]
@@ -64,6 +65,8 @@ class Measure(Struct, frozen=True, forbid_unknown_fields=True):
     key: str = ""
     """Score that determines the best protocol; empty if there is none."""
     is_less_better: bool = True
+    is_average_time: bool = False
+    """Whether it can look good in a run that failed, since it covers only what has succeeded."""
 
     def show(self, score: Score, text: str = "") -> str:
         """Return the text of a protocol's cell."""
@@ -78,8 +81,23 @@ class Measure(Struct, frozen=True, forbid_unknown_fields=True):
             "energy_per_hour": _compute_hourly_energy(score),
             "price_of_majority": _format_price(score.get("majority_cost")),
             "final_means": FINALITY_WORDS.get(score.get("finality", "")),
+            "safety": name_safety(score),
+            "liveness": name_liveness(score),
+            "longest_gap": format_seconds(score["longest_gap_seconds"]),
         }
-        return _Words().vformat(text or self.text, (), score | more)
+        cell = _Words().vformat(text or self.text, (), score | more)
+        return f"! {cell}" if self.is_average_time and has_failed(score) else cell
+
+
+def has_failed(score: Score) -> bool:
+    """Return whether a run has lost safety or liveness."""
+    return bool(describe_failures(score))
+
+
+def describe_failed_runs(scores: Sequence[Score]) -> list[str]:
+    """Return a line for each protocol that has lost safety or liveness."""
+    failed = filter(has_failed, scores)
+    return [f"{name_protocol(score['protocol'])} · {' '.join(describe_failures(score))}" for score in failed]
 
 
 def _compute_hourly_energy(score: Score) -> float | None:
@@ -126,8 +144,12 @@ def build_scores_csv(scores: Sequence[Score]) -> str:
     """Return the figures behind the scoreboard, with a row for each protocol."""
     rows = []
     for score in scores:
-        row = {key: value for key, value in score.items() if key != "majority_cost"}
-        row |= {f"majority_{key}": value for key, value in score["majority_cost"].items()}
+        row = {}
+        for key, value in score.items():
+            if key == "majority_cost":
+                row |= {f"majority_{name}": part for name, part in value.items()}
+            elif key != "halts":
+                row[key] = value
         rows.append({key: "" if value is None else str(value) for key, value in row.items()})
     columns = list(rows[0])
     return build_csv(columns, [[row[column] for column in columns] for row in rows])
@@ -142,14 +164,15 @@ def explain_protocol(protocol: str) -> Explanation:
 
 
 def build_row(measure: Measure, scores: Sequence[Score], shown: Sequence[Score]) -> list[Cell]:
-    """Return a row of the scoreboard. The best protocol is marked unless all are similar."""
-    values = [score[measure.key] for score in scores if measure.key and score[measure.key] is not None]
+    """Return a row of the scoreboard. The best protocol that has not failed is marked, unless all are similar."""
+    sound = [score for score in scores if not has_failed(score)]
+    values = [score[measure.key] for score in sound if measure.key and score[measure.key] is not None]
     best = None
     if values and max(values) - min(values) > LEAST_LEAD * max(values):
         best = min(values) if measure.is_less_better else max(values)
     cells = [Cell(measure.label, "muted")]
     for score in shown:
-        if best is not None and score[measure.key] == best:
+        if best is not None and score[measure.key] == best and not has_failed(score):
             cells.append(Cell(f"✓ {measure.show(score)}", "good"))
         else:
             cells.append(Cell(measure.show(score), "text"))

@@ -12,8 +12,9 @@ from typing import Final
 from app.base.storage.atomic import SHARED_MODE, write_whole
 from app.base.storage.file_names import choose_free
 from app.base.storage.texts import fold_heading
+from app.views.lab.sweep_verdict import is_measured
 from chain.errors import ChainroomError, InvalidInput
-from chain.lab.sweep import PROVENANCE, Row
+from chain.lab.sweep import PROVENANCE, VERDICT_COLUMNS, Row
 from chain.scenario import Scenario
 
 SEPARATORS: Final = ",;\t"
@@ -83,8 +84,13 @@ def _is_setting(heading: str) -> bool:
 
 
 def _is_whole(cells: list[str], head: list[str], key: Row) -> bool:
-    last = PROVENANCE[-1]  # of the columns that a sweep fills
-    return len(cells) == len(head) and dict(zip(head, cells, strict=True)).get(last) == str(key[last])
+    if len(cells) != len(head):
+        return False
+    row = dict(zip(head, cells, strict=True))
+    if is_measured(row) and row.get(VERDICT_COLUMNS[-1]) == "":
+        return False
+    last = PROVENANCE[-1]  # of the columns that every release fills
+    return row.get(last) == str(key[last])
 
 
 def _is_written_by_python(seconds: str) -> bool:

@@ -16,7 +16,7 @@ from typing import Final
 from textual import events, getters, on
 from textual.actions import SkipAction
 from textual.app import ComposeResult
-from textual.containers import Horizontal, Vertical
+from textual.containers import Horizontal, Vertical, VerticalScroll
 from textual.widgets import Button, Input, Static
 from textual.worker import Worker
 
@@ -25,6 +25,7 @@ from app.base.commands import name_key
 from app.base.crash_report import OUT_OF_MEMORY
 from app.base.models import Cell, Column, Explanation, Table
 from app.base.text import clean
+from app.run.faults.caveats import list_caveats
 from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.run.saves.starting import forget_chain
 from app.run.session import Session
@@ -67,6 +68,9 @@ class LabView(Panels, View):
     LabView Horizontal { height: 1fr; width: 1fr; }
     LabView.-comparing ExperimentMenu, LabView > Horizontal { display: none; }
     LabView.-comparing > Horizontal { display: block; }
+    LabView #lab-failures { display: none; height: auto; max-height: 33%; padding: 0 1; }
+    LabView.-comparing.-failed #lab-failures { display: block; }
+    LabView #lab-failures Static { color: $text-warning; }
     LabView #lab-choice { width: 34; }
     LabView #lab-choice Static { height: auto; padding: 0 1; color: $foreground; }
     LabView #lab-choice Input { height: 1; border: none; padding: 0 1; background: $panel; }
@@ -86,6 +90,8 @@ class LabView(Panels, View):
     def compose(self) -> ComposeResult:
         """Lay out the experiments and the initially hidden comparison."""
         yield ExperimentMenu()
+        with VerticalScroll(id="lab-failures", can_focus=False):
+            yield Static(markup=False)
         with Horizontal():
             with Vertical(id="lab-choice", classes="panel"):
                 yield VirtualTable((Column("protocol", 24, is_flexible=True),), id="lab-protocols", classes=LASTING)
@@ -153,6 +159,9 @@ class LabView(Panels, View):
     def _show_board(self) -> None:
         self._first = min(self._first, self._count_positions() - 1)
         self._board.show_table(present.build_board(self._scores, self._first, self._board.size.width))
+        failures = present.describe_failed_runs(self._scores)
+        self.query_one("#lab-failures Static", Static).update("\n".join(clean(line, 500) for line in failures))
+        self.set_class(bool(failures), "-failed")
         self.fold()
 
     def _count_positions(self) -> int:
@@ -258,8 +267,8 @@ class LabView(Panels, View):
                     self._take_scores(comparison)
                 await asyncio.sleep(PAUSE_S)
             self._take_scores(comparison)
-            for refusal in comparison.refusals:
-                self.app.show_notice(refusal, "warning")
+            for note in (*comparison.refusals, *list_caveats(comparison.list_scenarios(), until_us)):
+                self.app.show_notice(note, "warning")
         except ChainroomError as error:
             problem = str(error)
         except MemoryError:

@@ -1,0 +1,150 @@
+"""Liveness: the periods of a run in which the chain stopped growing, or its blocks stopped becoming final.
+
+docs/report.md explains the limits. They depend on the protocol, so that a healthy run has no halt.
+"""
+
+from collections.abc import Sequence
+from itertools import pairwise
+from operator import itemgetter
+from typing import Final, NamedTuple
+
+from chain.consensus.base import Finality
+from chain.consensus.block_tree import BlockRecord
+from chain.consensus.delegated_proof_of_stake import DelegatedRules
+from chain.consensus.gasper import GasperRules
+from chain.consensus.mining import HashingAgent, HashingRules
+from chain.consensus.protocol_file import find_file_name
+from chain.consensus.raft import RaftAgent
+from chain.consensus.snowman import SnowmanRules
+from chain.consensus.tendermint_rules import TendermintRules
+from chain.simulation.facts import is_never_final
+from chain.simulation.joining import Joining, is_voted
+from chain.simulation.safety import has_fixed_depth
+from chain.simulation.world import World
+from chain.units import SECOND, TimeUs
+
+HALTED_INTERVALS: Final = 6
+"""Intervals without a block after which a chain is called halted. Single validators often miss their turn."""
+UNLUCKY_INTERVALS: Final = 20
+"""The same for blocks that come at random times. By chance, one gap in 500 million is longer."""
+MIN_DELAY_US: Final = 2 * SECOND
+"""No shorter delay counts as late, however short the block interval is."""
+FINALITY_EPOCHS: Final = 4
+"""Gasper finalizes its first checkpoint after four epochs, and later ones within three."""
+
+
+class Gap(NamedTuple):
+    """A period without progress."""
+
+    since_us: TimeUs
+    until_us: TimeUs
+
+    @property
+    def span_us(self) -> int:
+        """Its length."""
+        return self.until_us - self.since_us
+
+
+def is_on_demand(world: World) -> bool:
+    """Return whether blocks are made only on request."""
+    rules = world.consensus.rules
+    return isinstance(rules, HashingRules) and rules.parameters.mining == "manual"
+
+
+def count_intervals_to_finality(world: World, holders: int) -> int:
+    """Return the number of block intervals within which a working network makes a block final."""
+    rules = world.consensus.rules
+    if isinstance(rules, GasperRules):
+        return FINALITY_EPOCHS * rules.constants.slots_per_epoch
+    if isinstance(rules, DelegatedRules):
+        return 2 * holders * rules.parameters.repetitions
+    return 2 * max(1, world.consensus.depth)
+
+
+def list_gaps(world: World, canonical: Sequence[BlockRecord]) -> list[Gap]:
+    """Return the periods between new blocks, from the start of a run to its end.
+
+    A block that lost later counts if it was the first at its height, since the chain was growing at that time.
+    """
+    kept = {record.index for record in canonical}
+    times_us = [TimeUs(0)]
+    height = 0
+    for record, joined_us in sorted(Joining(world).list_joined(), key=itemgetter(1)):
+        if record.index in kept or record.height > height:
+            times_us.append(joined_us)
+            height = max(height, record.height)
+    return [Gap(*pair) for pair in pairwise([*times_us, world.now_us])]
+
+
+def list_halts(world: World, gaps: Sequence[Gap]) -> list[Gap]:
+    """Return the gaps that are too long for a working network."""
+    if is_on_demand(world):
+        return []
+    turn_us = _get_turn_us(world)
+    limit_us = HALTED_INTERVALS * turn_us
+    unlucky_us = UNLUCKY_INTERVALS * turn_us
+    if isinstance(world.consensus.rules, HashingRules):
+        long = (gap for gap in gaps if gap.span_us > limit_us)
+        return [gap for gap in long if gap.span_us > unlucky_us or _lacks_miners(world, gap)]
+    if find_file_name(world.consensus.name):
+        if not is_voted(world):  # its blocks may come at random times
+            limit_us = unlucky_us
+        if all(record.block.transactions for record in world.tree.records[1:]):  # it may wait for payments
+            gaps = [_leave_out_idle_time(world, gap) for gap in gaps]
+    return [gap for gap in gaps if gap.span_us > limit_us]
+
+
+def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
+    """Return the periods in which the chain grew, but finality was overdue and did not advance."""
+    rules = world.consensus.rules
+    is_own_depth = rules.finality is Finality.DEPTH and find_file_name(world.consensus.name)
+    if is_never_final(world) or is_voted(world) or has_fixed_depth(world) or is_own_depth:
+        return []
+    holders = len(rules.get_holdings(world.get_canonical().state, world.consensus.agents).amounts)
+    limit_us = HALTED_INTERVALS * _get_turn_us(world)
+    max_age_us = count_intervals_to_finality(world, holders) * rules.interval_us + limit_us
+    stalls = []
+    final = world.tree.records[0]
+    first = 0
+    for number, gap in enumerate(gaps):
+        latest = world.get_finalized(gap.until_us)
+        if latest is final and gap is not gaps[-1]:
+            continue
+        wait = Gap(gaps[first].since_us, gap.until_us)
+        has_grown = number - first > HALTED_INTERVALS
+        if has_grown and wait.span_us > limit_us and gap.since_us - final.published_us > max_age_us:
+            stalls.append(wait)
+        final = latest
+        first = number + 1
+    return stalls
+
+
+def _get_turn_us(world: World) -> int:
+    """Return how much time one absent proposer can cost."""
+    rules = world.consensus.rules
+    waits_us = [rules.interval_us, MIN_DELAY_US]
+    if isinstance(rules, DelegatedRules):
+        waits_us.append(rules.parameters.repetitions * rules.interval_us)
+    elif isinstance(rules, TendermintRules):
+        waits_us.append(rules.parameters.timeout_propose)
+    elif isinstance(rules, SnowmanRules):
+        waits_us.append(rules.parameters.window)
+    elif member := world.consensus.find(RaftAgent, min(world.consensus.agents, default=0)):
+        waits_us.append(member.parameters.election_timeout)
+    return max(waits_us)
+
+
+def _lacks_miners(world: World, gap: Gap) -> bool:
+    """Return whether nobody was mining for as long as a halt takes, so that a gap is not just bad luck."""
+    moments_us = range(gap.until_us - 1, gap.since_us, -_get_turn_us(world))
+    return sum(not _is_anyone_mining(world, TimeUs(at_us)) for at_us in moments_us) >= HALTED_INTERVALS
+
+
+def _is_anyone_mining(world: World, at_us: TimeUs) -> bool:
+    miners = (world.consensus.find(HashingAgent, node) for node in world.network.links.get_online(at_us).tolist())
+    return any(miner is not None and miner.get_hash_rate(at_us) for miner in miners)
+
+
+def _leave_out_idle_time(world: World, gap: Gap) -> Gap:
+    payments = world.transactions.get_recent(gap.since_us, gap.until_us)
+    return Gap(payments[0].submitted_us if payments else gap.until_us, gap.until_us)

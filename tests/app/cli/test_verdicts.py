@@ -1,0 +1,122 @@
+"""Every summary begins with a failure of safety or liveness, and no setting is silently ignored."""
+
+import csv
+import json
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from click.testing import Result
+
+from app.cli.lab import experiments
+from app.run.faults.caveats import list_caveats
+from app.run.saves.starting import list_scenarios, read_shipped_scenario
+from chain.lab.sweep import VERDICT_COLUMNS
+from chain.units import HOUR
+
+Chainroom = Callable[..., Result]
+pytestmark = pytest.mark.statistics
+
+MANUAL = Path(__file__).parents[3] / "docs/experiments.md"
+SPLIT = """until = "10m"
+network.nodes = 4
+consensus.interval = "10s"
+traffic.rate_per_s = 0.1
+event = [{at = "1m", command = "partition", where = "half"}]
+"""
+SWEEP = ("lab", "sweep", "split.toml", "--consensus", "raft", "--seeds")
+
+
+@pytest.fixture(autouse=True)
+def _folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(experiments, "work_on", lambda tasks, work, *_: map(work, tasks))
+    Path("split.toml").write_text(SPLIT)
+
+
+@pytest.mark.parametrize(
+    ("source", "protocol", "lead"),
+    [
+        ("split.toml", "tendermint", "The chain has halted: no block was added for 3 min"),
+        ("split.toml", "proof-of-work", "The chain is split beyond the confirmation depth"),
+        ("attack-collusion", "tendermint", "Final blocks conflict:"),
+    ],
+)
+def test_all_summaries_begin_with_the_same_failure(chainroom: Chainroom, source: str, protocol: str, lead: str) -> None:
+    options = (source, "--consensus", protocol, "--until", "4m", "--set", "ledger.chain_id=1")
+    sentence = chainroom("run", *options, "--save", "one").stdout.splitlines()[0]
+    assert sentence.startswith(lead)
+    assert chainroom("analyse", "one").stdout.startswith(sentence)
+    assert sentence in chainroom("lab", "compare", *options).stdout.splitlines()[0]
+    verdict = json.loads(chainroom("replay", "one", "--json").stdout)["verdict"]
+    assert "in 1 of 1 run" in chainroom("lab", "sweep", *options, "--seeds", "1", "--csv", "one.csv").stdout
+    [row] = csv.DictReader(Path("one.csv").read_text().splitlines())
+    assert all(row[column] == str(verdict[column]) for column in VERDICT_COLUMNS[:-1])
+
+
+def test_a_healed_split_under_mining_is_a_reorganisation(chainroom: Chainroom) -> None:
+    printed = chainroom("run", "split.toml", "--fault", "7m heal").stdout
+    assert printed.startswith("A reorganisation went beyond the confirmation depth")
+    assert "conflict" not in printed
+
+
+def test_the_manual_shows_the_real_comparison(chainroom: Chainroom) -> None:
+    section = MANUAL.read_text().split("### A comparison under a partition")[1]
+    assert SPLIT in section
+    shown = section.split("```text\n")[1].split("…")[0]
+    protocols = ("--consensus", "proof-of-work", "--consensus", "tendermint")
+    assert chainroom("lab", "compare", "split.toml", *protocols, "--until", "10m").stdout.startswith(shown)
+
+
+def test_an_earlier_table_is_continued_and_its_rows_are_not_measured(chainroom: Chainroom) -> None:
+    table = Path("split.csv")
+    chainroom(*SWEEP, "2")
+    earlier = [line.rsplit(",", len(VERDICT_COLUMNS))[0] for line in table.read_text().splitlines()]
+    assert earlier[0].endswith(",rules_version")
+    table.write_text("\n".join(earlier))
+    result = chainroom(*SWEEP, "3", "--svg", "plot.svg", "--plot", "seed,halted_seconds")
+    assert result.stdout.startswith("The chain halted in 1 of 1 measured run.")
+    assert "not measured in 2 runs" in result.stderr
+    assert table.read_text().splitlines()[1:3] == [line + "," * len(VERDICT_COLUMNS) for line in earlier[1:]]
+    plot = Path("plot.svg").read_text()
+    assert "leaves out 2 of 3 runs" in plot
+    assert "! seed = 3: the chain halted in 1 of 1 run." in plot
+    assert plot.count(">!<") == 1
+    whole = table.read_text()
+    for cut in (1, 2, 3, 4, 20):
+        table.write_text(whole[:-cut])
+        chainroom(*SWEEP, "3")
+        assert table.read_text() == whole
+
+
+def test_late_events_and_other_rows_get_notes(chainroom: Chainroom) -> None:
+    late = "never reaches the event 'partition' at 1m."
+    for command in (("run", "split.toml"), ("lab", "compare", "split.toml", "--consensus", "raft"), (*SWEEP, "2")):
+        assert late in chainroom(*command, "--until", "59s").stderr
+        assert late not in chainroom(*command, "--until", "1m").stderr
+    assert "4 rows with other values of virtual_seconds." in chainroom(*SWEEP, "2").stderr
+
+
+def test_a_key_in_a_file_gets_a_note_only_if_no_protocol_uses_it(chainroom: Chainroom) -> None:
+    Path("split.toml").write_text(f"{SPLIT}network.delay_us = 9\nnodes.stake_coins = 5\nconsensus.heartbeat = '1s'")
+    note = "note: network.delay_us has no effect unless network.delay_model is constant or uniform.\n"
+    assert chainroom("scenario", "check", "split.toml").stderr == note
+    assert chainroom("run", "split.toml", "--set", "network.delay_us=5").stderr == note
+    assert chainroom(*SWEEP, "1", "--csv", "other.csv").stderr == note
+    assert chainroom(*SWEEP, "1", "--vary", "network.delay_model=regions,constant").stderr == ""
+
+
+def test_shipped_scenarios_get_no_notes_on_their_events() -> None:
+    for scenario in map(read_shipped_scenario, list_scenarios()):
+        assert list_caveats([scenario], min(scenario.until, HOUR)) == [], scenario.name
+
+
+@pytest.mark.parametrize(
+    ("protocol", "skew", "is_simplified"),
+    [("tendermint", "1m", True), ("raft", "1m", False), ("proof-of-work", "2h", False), ("proof-of-work", "3h", True)],
+)
+def test_a_wrong_clock_names_the_simplification(
+    chainroom: Chainroom, protocol: str, skew: str, is_simplified: bool
+) -> None:
+    result = chainroom("run", "split.toml", "--consensus", protocol, "--fault", f"5s clock-skew n03 {skew}")
+    assert (f"Simplified in {protocol}" in result.stderr) == is_simplified

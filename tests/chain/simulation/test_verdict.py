@@ -1,0 +1,120 @@
+"""The verdict on a run agrees with an observer who asks every node for its chain once a second."""
+
+import os
+from itertools import pairwise
+from random import Random
+
+import pytest
+
+from app.run.faults.syntax import add_faults
+from chain.consensus.base import Finality
+from chain.consensus.registry import PROTOCOLS
+from chain.scenario import apply_settings, build, load_scenario
+from chain.simulation.joining import is_voted
+from chain.simulation.report import compute_verdict
+from chain.simulation.simulation import Simulation
+from chain.units import SECOND
+
+pytestmark = pytest.mark.statistics
+
+SEEDS = range(25 if os.environ.get("CHAINROOM_FULL") else 2)
+SMALL = """
+network.nodes = 7
+traffic.rate_per_s = 0.1
+consensus = {interval = "5s", slots_per_epoch = 4, confirmations = 4}
+"""
+VARIANTS = [
+    *PROTOCOLS,
+    "proof-of-authority consensus.variant=aura",
+    "delegated-proof-of-stake consensus.irreversible=bitshares",
+]
+FAULTS = (
+    "collude n00 n01 n02",
+    "partition half",
+    "stop n00 n01 n02",
+    "stop all",
+    "partition n01 n04",
+    "clock-skew n03 2m",
+    "lag half 8s",
+    "crash n02",
+)
+
+
+def begin(variant: str, *faults: str, seed: int = 1) -> Simulation:
+    scenario = apply_settings(load_scenario(SMALL, "small"), f"consensus.protocol={variant}".split())
+    return build(add_faults(scenario, faults), seed)
+
+
+def measure_longest(seconds: list[int]) -> int:
+    return max(later - earlier for earlier, later in pairwise([0, *seconds, 400]))
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("variant", VARIANTS)
+def test_conflicts_and_halts_are_those_in_the_chains_of_the_nodes(variant: str, seed: int) -> None:
+    random = Random(f"{variant} {seed}")
+    ending = random.choice(("", f" for {random.randint(20, 200)}s"))
+    run = begin(variant, f"{random.randint(20, 120)}s {FAULTS[seed % len(FAULTS)]}{ending}", seed=seed)
+    world = run.world
+    finals = {world.tree.records[0]}
+    heads = set(finals)
+    grown_s = []
+    finalised_s = []
+    for second in range(1, 401):
+        run.run_until(second * SECOND)
+        views = [world.view(node) for node in range(7)]
+        new_finals = {view.get_finalized() for view in views} - finals
+        new_heads = new_finals if is_voted(world) else {view.get_head() for view in views} - heads
+        grown_s += [(second, head) for head in new_heads]
+        finalised_s += [second for _ in new_finals]
+        finals |= {block for final in new_finals for block in world.tree.iter_branch(final)}
+        heads |= new_heads
+    chain = set(world.tree.iter_branch(world.get_finalized() if is_voted(world) else world.get_canonical()))
+    verdict = compute_verdict(world)
+
+    lost = len(finals - chain)
+    expected = (0, lost) if world.consensus.rules.finality is Finality.DEPTH else (lost, 0)
+    assert (verdict["conflicting_final_blocks"], verdict["lost_confirmed_blocks"]) == expected
+
+    halt_s = max((halt["seconds"] for halt in verdict["halts"] if halt["of"] == "blocks"), default=0)
+    is_mined = variant in ("ghost", "proof-of-work")
+    silence_s = measure_longest([second for second, _ in grown_s])
+    assert halt_s <= measure_longest([second for second, head in grown_s if head in chain]) + 1
+    if silence_s > (101 if is_mined else 31):
+        assert halt_s >= silence_s - 1
+    if not is_mined and measure_longest(finalised_s) > 120:
+        assert verdict["halts"]
+    if verdict["finality_stuck_seconds"]:
+        assert measure_longest(finalised_s) >= 30
+
+    settled = sum(len(block.block.transactions) for block in chain & finals)
+    assert len(world.transactions) - settled <= verdict["payments_not_final"] <= len(world.transactions)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("variant", VARIANTS)
+def test_a_healthy_run_raises_no_alarm(variant: str, seed: int) -> None:
+    random = Random(seed)
+    settings = f"network.nodes={random.randint(1, 12)} consensus.interval={random.choice((2, 5, 15))}s"
+    run = begin(f"{variant} {settings}", seed=seed)
+    for second in (3, 70, 400):
+        run.run_until(second * SECOND)
+        verdict = compute_verdict(run.world)
+        assert (verdict["halts"], verdict["conflicting_final_blocks"], verdict["lost_confirmed_blocks"]) == ([], 0, 0)
+
+
+@pytest.mark.parametrize(
+    ("variant", "faults", "expected"),
+    [
+        ("proof-of-work consensus.mining=manual", (), []),
+        ("proof-of-work", ("1m stop all for 40s",), [("blocks", False)]),
+        ("raft consensus.election_timeout=40s", (), []),
+        ("tendermint", ("1m partition half for 15s",), []),
+        ("tendermint", ("1m partition half for 35s", "3m stop half"), [("blocks", False), ("blocks", True)]),
+        ("proof-of-stake", ("1m stop n00 n01 n02",), [("finality", True)]),
+    ],
+)
+def test_what_counts_as_a_halt(variant: str, faults: tuple[str, ...], expected: list[tuple[str, bool]]) -> None:
+    run = begin(variant, *faults)
+    run.run_until(240 * SECOND)
+    assert [(halt["of"], halt["is_ongoing"]) for halt in compute_verdict(run.world)["halts"]] == expected
