@@ -54,7 +54,7 @@ class TendermintParameters(Timed, frozen=True, forbid_unknown_fields=True):
     spans = ("interval", "timeout_propose", "timeout_prevote", "timeout_precommit", "timeout_delta")
     protocol: str = "tendermint"
     interval: Span = Span(5 * SECOND)
-    """Minimum time between a block and the next proposal, like CometBFT's ``timeout_commit``."""
+    """Minimum time from a block's timestamp to the next proposal."""
     timeout_propose: Span = Span(3 * SECOND)
     """How long a validator waits for the proposal of round 0 before it votes for none."""
     timeout_prevote: Span = Span(1 * SECOND)

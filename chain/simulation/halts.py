@@ -17,7 +17,7 @@ from chain.consensus.protocol_file import find_file_name
 from chain.consensus.raft import RaftAgent
 from chain.consensus.snowman import SnowmanRules
 from chain.consensus.tendermint_rules import TendermintRules
-from chain.simulation.facts import is_never_final
+from chain.simulation.facts import is_ancestor, is_never_final
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.safety import has_fixed_depth
 from chain.simulation.world import World
@@ -38,6 +38,8 @@ class Gap(NamedTuple):
 
     since_us: TimeUs
     until_us: TimeUs
+    is_ongoing: bool = False
+    """Whether it was the end of the run that ended it."""
 
     @property
     def span_us(self) -> int:
@@ -73,7 +75,7 @@ def list_gaps(world: World, canonical: Sequence[BlockRecord]) -> list[Gap]:
         if record.index in kept or record.height > height:
             times_us.append(joined_us)
             height = max(height, record.height)
-    return [Gap(*pair) for pair in pairwise([*times_us, world.now_us])]
+    return [*(Gap(*pair) for pair in pairwise(times_us)), Gap(times_us[-1], world.now_us, is_ongoing=True)]
 
 
 def list_halts(world: World, gaps: Sequence[Gap]) -> list[Gap]:
@@ -107,16 +109,26 @@ def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
     final = world.tree.records[0]
     first = 0
     for number, gap in enumerate(gaps):
-        latest = world.get_finalized(gap.until_us)
-        if latest is final and gap is not gaps[-1]:
+        latest = _find_latest_final(world, gap.until_us)
+        is_waiting = is_ancestor(world, latest, final)
+        if is_waiting and not gap.is_ongoing:
             continue
-        wait = Gap(gaps[first].since_us, gap.until_us)
+        wait = Gap(gaps[first].since_us, gap.until_us, is_ongoing=is_waiting)
         has_grown = number - first > HALTED_INTERVALS
         if has_grown and wait.span_us > limit_us and gap.since_us - final.published_us > max_age_us:
             stalls.append(wait)
         final = latest
         first = number + 1
     return stalls
+
+
+def _find_latest_final(world: World, at_us: TimeUs) -> BlockRecord:
+    """Ask the latest proposer too, since finality may advance on a branch that is not yet the heaviest."""
+    newest = world.tree.records[world.tree.count_published(at_us) - 1]
+    if newest.parent is None:
+        return newest
+    finals = world.get_finalized(at_us), world.view(newest.origin, at_us).get_finalized()
+    return max(finals, key=lambda final: final.height)
 
 
 def _get_turn_us(world: World) -> int:
@@ -147,4 +159,4 @@ def _is_anyone_mining(world: World, at_us: TimeUs) -> bool:
 
 def _leave_out_idle_time(world: World, gap: Gap) -> Gap:
     payments = world.transactions.get_recent(gap.since_us, gap.until_us)
-    return Gap(payments[0].submitted_us if payments else gap.until_us, gap.until_us)
+    return gap._replace(since_us=payments[0].submitted_us if payments else gap.until_us)

@@ -13,7 +13,7 @@ from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.facts import compute_wait, find_resumption, find_split_off
 from chain.simulation.faults import ActiveFault
-from chain.simulation.halts import Gap, list_finality_stalls, list_gaps, list_halts
+from chain.simulation.halts import list_finality_stalls, list_gaps, list_halts
 from chain.simulation.joining import Joining
 from chain.simulation.reorgs import find_reorgs
 from chain.simulation.safety import count_lost_finals, list_conflicting_finals
@@ -70,19 +70,12 @@ def compute_verdict(world: World) -> dict[str, Any]:
                 "of": kind,
                 "from_seconds": gap.since_us / SECOND,
                 "seconds": gap.span_us / SECOND,
-                "is_ongoing": gap.until_us == world.now_us and _is_still_waiting(world, kind, gaps[-1]),
+                "is_ongoing": gap.is_ongoing,
             }
             for kind, periods in halts.items()
             for gap in periods
         ],
     }
-
-
-def _is_still_waiting(world: World, kind: str, last: Gap) -> bool:
-    """Return false if progress has resumed at the very end, as it can where slots begin at round times."""
-    if kind == "blocks":
-        return last.span_us > 0
-    return world.get_finalized() is world.get_finalized(TimeUs(min(last.since_us, world.now_us - 1)))
 
 
 def _count_not_final(world: World, canonical: list[BlockRecord]) -> int:

@@ -37,6 +37,8 @@ from app.cli.sources import (
     read_scenario_and_keys,
     refuse_changes,
 )
+from app.run.faults.caveats import list_caveats
+from app.run.saves.starting import list_scenarios
 from app.views.lab.cluster import WorkInterrupted
 from app.views.lab.scoreboard import MEASURES, describe_failed_runs
 from app.views.lab.sweep_plot import choose_plot, draw_sweep
@@ -78,26 +80,16 @@ further_protocol_option = click.option(
     epilog="Example: chainroom lab compare classroom --consensus proof-of-work,tendermint,raft --seed 7 --until 1h",
 )
 @click.argument("scenario", shell_complete=offer("scenario"))
-@click.option(
-    "--consensus",
-    "listed",
-    required=True,
-    multiple=True,
-    metavar="A,B,C",
-    help="Protocols to compare: names or .py files.",
-)
+@click.option("--consensus", "listed", required=True, metavar="A,B,C", help="Protocols to compare: names or .py files.")
 @seed_option
 @click.option("--until", metavar="SPAN", default="1h", show_default=True, help="Virtual time to run each protocol.")
 @partial(scenario_options, protocol_option=further_protocol_option)
 @json_option
 def compare_protocols(
-    scenario: str, listed: tuple[str, ...], seed: int | None, until: str, settings: tuple[str, ...], as_json: bool
+    scenario: str, listed: str, seed: int | None, until: str, settings: tuple[str, ...], as_json: bool
 ) -> None:
     """Run SCENARIO under several protocols with the same seed, payments and network, and print a scoreboard."""
-    protocols: tuple[str, ...] = ()
-    for option in listed:
-        names = [resolve_protocol(name.strip()) for name in option.split(",") if name.strip()]
-        protocols += tuple(name for name in names if name not in protocols)
+    protocols = tuple(resolve_protocol(name.strip()) for name in listed.split(",") if name.strip())
     described = read_scenario(scenario, settings, is_final=False)
     chosen = described.consensus.get("protocol", "")
     if find_file_name(chosen) and chosen not in protocols:
@@ -105,7 +97,13 @@ def compare_protocols(
     comparison = Comparison(described, protocols, seed, TimeUs(parse_span(until)))
     runs = comparison.list_scenarios()
     note_idle_keys(settings, described, runs)
-    note_events(runs, comparison.until_us)
+    legend = [
+        f"Each run lasted {Span(comparison.until_us)}. Waits are mean / median, without the payments still waiting."
+    ]
+    if scenario in list_scenarios() and not settings and not _is_given("until"):  # the user has made no mistake
+        legend += list_caveats(runs, comparison.until_us)
+    else:
+        note_events(runs, comparison.until_us)
     with show_progress("comparing", PROGRESS_STEPS) as advance:
         while not comparison.advance():
             advance(int(comparison.get_progress() * PROGRESS_STEPS))
@@ -118,12 +116,14 @@ def compare_protocols(
         for score in comparison.scores
     )
     failures = describe_failed_runs(comparison.scores)
-    legend = [
-        f"Each run lasted {Span(comparison.until_us)}. Waits are mean / median, without the payments still waiting."
-    ]
     if failures:
         legend.append("! marks an average from a run that failed. It does not show how fast the protocol is.")
-    print_result(as_json, comparison.scores, *failures, build_table(comparison.scores), *legend, *notes)
+    legend += notes
+    print_result(as_json, comparison.scores, *failures, build_table(comparison.scores), *legend)
+
+
+def _is_given(option: str) -> bool:
+    return click.get_current_context().get_parameter_source(option) is not ParameterSource.DEFAULT
 
 
 def build_table(scores: list[dict[str, Any]]) -> list[tuple[str, ...]]:
@@ -214,7 +214,7 @@ def sweep_settings(
     trials = build_trials(described, varied, seeds, until_us)
     table = table or Path(f"{described.name}.csv")
     columns = list(run_trial(trials[0]._replace(until_us=TimeUs(0))))
-    is_plot_chosen = click.get_current_context().get_parameter_source("plot") is not ParameterSource.DEFAULT
+    is_plot_chosen = _is_given("plot")
     if not is_plot_chosen:
         plot = choose_plot(described, varied)
     x, _, y = plot.partition(",")

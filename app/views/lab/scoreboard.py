@@ -144,7 +144,7 @@ def build_scores_csv(scores: Sequence[Score]) -> str:
     """Return the figures behind the scoreboard, with a row for each protocol."""
     rows = []
     for score in scores:
-        row = {}
+        row: Score = {}
         for key, value in score.items():
             if key == "majority_cost":
                 row |= {f"majority_{name}": part for name, part in value.items()}

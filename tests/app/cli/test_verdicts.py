@@ -12,7 +12,6 @@ from app.cli.lab import experiments
 from app.run.faults.caveats import list_caveats
 from app.run.saves.starting import list_scenarios, read_shipped_scenario
 from chain.lab.sweep import VERDICT_COLUMNS
-from chain.units import HOUR
 
 Chainroom = Callable[..., Result]
 pytestmark = pytest.mark.statistics
@@ -55,7 +54,8 @@ def test_all_summaries_begin_with_the_same_failure(chainroom: Chainroom, source:
 
 
 def test_a_healed_split_under_mining_is_a_reorganisation(chainroom: Chainroom) -> None:
-    printed = chainroom("run", "split.toml", "--fault", "7m heal").stdout
+    Path("split.toml").write_text(SPLIT.replace('"half"', '"half", for = "6m"'))
+    printed = chainroom("run", "split.toml").stdout
     assert printed.startswith("A reorganisation went beyond the confirmation depth")
     assert "conflict" not in printed
 
@@ -64,7 +64,7 @@ def test_the_manual_shows_the_real_comparison(chainroom: Chainroom) -> None:
     section = MANUAL.read_text().split("### A comparison under a partition")[1]
     assert SPLIT in section
     shown = section.split("```text\n")[1].split("…")[0]
-    protocols = ("--consensus", "proof-of-work", "--consensus", "tendermint")
+    protocols = ("--consensus", "proof-of-work,tendermint")
     assert chainroom("lab", "compare", "split.toml", *protocols, "--until", "10m").stdout.startswith(shown)
 
 
@@ -106,9 +106,12 @@ def test_a_key_in_a_file_gets_a_note_only_if_no_protocol_uses_it(chainroom: Chai
     assert chainroom(*SWEEP, "1", "--vary", "network.delay_model=regions,constant").stderr == ""
 
 
-def test_shipped_scenarios_get_no_notes_on_their_events() -> None:
+def test_shipped_scenarios_get_no_notes_on_their_events(chainroom: Chainroom) -> None:
     for scenario in map(read_shipped_scenario, list_scenarios()):
-        assert list_caveats([scenario], min(scenario.until, HOUR)) == [], scenario.name
+        assert list_caveats([scenario], scenario.until) == [], scenario.name
+    result = chainroom("lab", "compare", "monero-2025", "--consensus", "proof-of-work")
+    assert result.stderr == ""
+    assert "never reaches" in result.stdout
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from app.base.models import Choice
 from app.base.search import Terms, search
 from app.run.address_holders import find_people
 from app.run.advice import explain_mistake
+from app.run.faults.caveats import describe_simplification
 from app.run.faults.fault_words import (
     VERBS,
     describe_briefly,
@@ -206,4 +207,6 @@ def start_fault(app: Program, text: str | None) -> None:
     elif text:
         is_heal = text.startswith(HEAL)
         number = text.removeprefix(HEAL)
-        app.submit(Heal(int(number)) if is_heal else parse_fault(text))
+        command = Heal(int(number)) if is_heal else parse_fault(text)
+        if app.submit(command) and (simplification := describe_simplification(command, app.world.consensus.name)):
+            app.show_notice(simplification, "warning", lasts_s=20)

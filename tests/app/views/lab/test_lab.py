@@ -9,13 +9,20 @@ import pytest
 from textual.pilot import Pilot
 
 from app.base.storage.import_export import get_exports
+from app.run.faults.syntax import add_faults
 from app.run.protocols.presentation import rank_protocols
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.views.lab.lab import FIRST_CHOICE, LabView, read_span
+from app.timeline.captions import _describe_run
 from app.views.lab import scoreboard as present
+from app.views.lab.experiments import summarize_scores
 from chain.errors import InvalidInput
+from chain.scenario import apply_settings, build
+from chain.simulation.report import compute_verdict
 from chain.units import HOUR
 
 VIEWS = ("lab",)
+HEALTHY = compute_verdict(build(read_shipped_scenario("quiet")).world)
 Start = Callable[..., AbstractAsyncContextManager[tuple[Any, Pilot[None]]]]
 
 
@@ -53,7 +60,7 @@ async def test_compares_three_protocols_without_changing_the_run(start_still: St
             app.show()
             await pilot.pause()
             text = app.get_text()
-            assert "Nakamoto coefficient" in text, size
+            assert "until final" in text, size
             assert "Proof of Stake" in text, size
             assert len(view._board.columns) == 1 + 3, size  # all of them fit, even into 80 columns
             if size[0] < 100:
@@ -146,21 +153,21 @@ async def test_a_row_has_an_explanation(start_still: Start) -> None:
 
 def test_marks_the_best_value_unless_all_are_equal() -> None:
     measure = next(measure for measure in present.MEASURES if measure.key == "stale_rate")
-    row = present.build_row(measure, *[[{"stale_rate": 0.1}, {"stale_rate": 0.0}]] * 2)
+    row = present.build_row(measure, *[[HEALTHY | {"stale_rate": 0.1}, HEALTHY | {"stale_rate": 0.0}]] * 2)
     assert [cell.text for cell in row] == ["stale blocks", "10.00 %", "✓ 0.00 %"]
-    row = present.build_row(measure, *[[{"stale_rate": 0.0}, {"stale_rate": 0.0}]] * 2)
+    row = present.build_row(measure, *[[HEALTHY | {"stale_rate": 0.0}, HEALTHY | {"stale_rate": 0.0}]] * 2)
     assert [cell.text for cell in row] == ["stale blocks", "0.00 %", "0.00 %"]
 
 
 def test_differences_within_noise_have_no_winner() -> None:
     measure = next(measure for measure in present.MEASURES if measure.key == "throughput_per_s")
-    row = present.build_row(measure, *[[{"throughput_per_s": 1.0}, {"throughput_per_s": 0.99}]] * 2)
+    row = present.build_row(measure, *[[HEALTHY | {"throughput_per_s": 1.0}, HEALTHY | {"throughput_per_s": 0.99}]] * 2)
     assert not any("✓" in cell.text for cell in row)
 
 
 def test_numbers_use_a_suitable_unit() -> None:
     def show(text: str, x: object) -> str:
-        return present.Measure("", text, "").show({"x": x})
+        return present.Measure("", text, "").show(HEALTHY | {"x": x})
 
     assert show("{x:,.2f s}", None) == show("{x:bytes}", None) == "–"
     assert [show("{x:,.2f s}", 3), show("{x:bytes}", 12_345)] == ["3.00 s", "12.3 kB"]
@@ -169,19 +176,19 @@ def test_numbers_use_a_suitable_unit() -> None:
 def test_energy_has_one_row_in_one_unit() -> None:
     """Simulated miners are tiny, so two rows suggested that proof of work saves energy."""
     (row,) = (measure for measure in present.MEASURES if "energy" in measure.text)
-    shown = [row.show({"energy_real_kwh": kwh, "virtual_seconds": 1800}) for kwh in (2_016_000.4, 285.2)]
+    shown = [row.show(HEALTHY | {"energy_real_kwh": kwh, "virtual_seconds": 1800}) for kwh in (2_016_000.4, 285.2)]
     assert shown == ["4 032 001 kWh", "570 kWh"]
     assert "per hour" in row.label
 
 
 def test_writes_the_dollar_sign_first() -> None:
     row = next(measure for measure in present.MEASURES if measure.label == "cost of a majority")
-    shown = [row.show({"majority_cost": {"amount": 1202.4, "unit": unit}}) for unit in ("$", "CR")]
+    shown = [row.show(HEALTHY | {"majority_cost": {"amount": 1202.4, "unit": unit}}) for unit in ("$", "CR")]
     assert shown == ["$1 202", "1 202 CR"]
 
 
 def test_says_so_when_nothing_was_finalised() -> None:
-    score = {"finality": "economic", "finality_seconds_mean": None, "finality_seconds_median": None}
+    score = HEALTHY | {"finality": "economic", "finality_seconds_mean": None, "finality_seconds_median": None}
     row = next(measure for measure in present.MEASURES if measure.label == "until final, s")
     assert row.show(score) == "none yet"
     assert row.show(score | {"finality": "none"}) == "never"
@@ -193,3 +200,23 @@ def test_the_span_is_limited_to_a_day() -> None:
     for wrong in ("0s", "2d", "x", ""):
         with pytest.raises(InvalidInput):
             read_span(wrong)
+
+
+async def test_a_halted_protocol_is_named_first_and_wins_no_row(start_still: Start) -> None:
+    scenario = apply_settings(read_shipped_scenario("classroom"), ["network.nodes=4"])
+    run = build(add_faults(scenario, ["30s stop half"]))
+    async with start_still(size=(80, 24), seconds=1, run=run) as (app, pilot):
+        view = await open_lab(app, pilot, "2m")
+        await compare(app, view, pilot)
+        assert "Tendermint · The chain has halted" in app.get_text()
+        halted = [score for score in view._scores if score["protocol"] == "tendermint"]
+        assert not any("✓" in present.build_row(row, view._scores, halted)[1].text for row in present.MEASURES)
+        assert summarize_scores(halted).bars[0].note == "halted"
+
+
+async def test_a_wrong_clock_names_the_simplification(start_still: Start) -> None:
+    run = build(apply_settings(read_shipped_scenario("classroom"), ["consensus.protocol=tendermint"]))
+    async with start_still(size=(80, 24), seconds=1, run=run) as (app, pilot):
+        await pilot.press("f", *"clock-skew n03", "enter")
+        await app.wait_until(lambda: "Simplified in" in app.get_text())
+        assert "Simplified in tendermint" in _describe_run(app.run_shown, 0, has_commands=True).text
