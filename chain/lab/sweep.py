@@ -32,6 +32,7 @@ VERDICT_COLUMNS: Final = (
     "longest_gap_seconds",
     "halted_seconds",
     "finality_stuck_seconds",
+    "final_blocks",
     "payments_not_final",
     "has_halted",
 )

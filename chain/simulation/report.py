@@ -64,6 +64,7 @@ def compute_verdict(world: World) -> dict[str, Any]:
         "longest_gap_seconds": max(gap.span_us for gap in (*gaps, *halts["finality"])) / SECOND,
         "halted_seconds": sum(gap.span_us for gap in halts["blocks"]) / SECOND,
         "finality_stuck_seconds": sum(gap.span_us for gap in halts["finality"]) / SECOND,
+        "final_blocks": min(world.get_finalized().height, len(canonical)),
         "payments_not_final": _count_not_final(world, canonical),
         "halts": [
             {

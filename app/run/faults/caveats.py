@@ -31,7 +31,7 @@ _CLOCK_RULES: Final = {
     "snowman": _ClockRule(_STALLS, "Avalanche rejects blocks that are over 10 s ahead", 10 * SECOND),
     "tendermint": _ClockRule(
         "validators wait for the last block's timestamp, so one fast clock can halt the chain",
-        "Real validators time that wait themselves, and tolerate it",
+        "Real validators use their own timers, and would keep going",
     ),
 }
 

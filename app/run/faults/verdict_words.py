@@ -40,7 +40,9 @@ def name_liveness(verdict: Verdict) -> str:
     """Return a few words on liveness, for a table."""
     if verdict["halted_seconds"]:
         return "halted"
-    return "finality stuck" if verdict["finality_stuck_seconds"] else "held"
+    if verdict["finality_stuck_seconds"]:
+        return "finality stuck"
+    return "held" if verdict["final_blocks"] else "no final block"  # the run may be too short to tell
 
 
 def format_seconds(seconds: float) -> str:

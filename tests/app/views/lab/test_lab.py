@@ -209,6 +209,7 @@ async def test_a_halted_protocol_is_named_first_and_wins_no_row(start_still: Sta
         view = await open_lab(app, pilot, "2m")
         await compare(app, view, pilot)
         assert "Tendermint · The chain has halted" in app.get_text()
+        assert "no final block" in app.get_text(), "it is too early to judge proof of stake"
         halted = [score for score in view._scores if score["protocol"] == "tendermint"]
         assert not any("✓" in present.build_row(row, view._scores, halted)[1].text for row in present.MEASURES)
         assert summarize_scores(halted).bars[0].note == "halted"

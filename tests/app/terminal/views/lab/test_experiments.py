@@ -60,7 +60,7 @@ async def test_every_experiment_produces_a_chart(start_still: Start, monkeypatch
         app.home.get_view("lab").query_one("Input").value = "40s"
         await pilot.press("c")
         app.clear_notifications()  # they take the table's last row
-        await see("Nakamoto coefficient")
+        await see("payments not final")
         await pilot.press("escape")
         await see("seconds until a payment is final", "3 protocols compared")
         await pilot.press("right", "enter")
