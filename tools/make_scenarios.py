@@ -60,7 +60,8 @@ capitals, and one text may stand for a list of texts. The same holds for lessons
 `[consensus]` has other keys for each protocol; [their pages](protocols/) list them. Keys that only other protocols have
 are ignored, so a scenario runs under each of them. A key of `--set` or `--vary` gets a note on standard error if the
 other keys leave it without effect, as `network.delay_us` is under the default `delay_model`, or if the command replaces
-its value.
+its value. A key in your own file gets a note if it has no effect under any protocol, and so does an event that comes
+after the end of the run. If `nodes.stakes_coins` lists more stakes than there are nodes, only the first ones are used.
 """
 TABLES: Final[dict[str, type[msgspec.Struct]]] = {
     "Top level": Scenario,

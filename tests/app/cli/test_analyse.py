@@ -83,6 +83,8 @@ def test_reports_signals_and_a_portfolio(
 def test_begins_with_the_verdict_and_the_grades(chainroom: Chainroom, tmp_path: Path) -> None:
     assert chainroom("run", "classroom", "--until", "5m", "--fault", "2m stop all", "--save", "dead").exit_code == 0
     lines = chainroom("analyse", "dead").stdout.splitlines()
+    assert lines[0].startswith("The chain has halted: no block was added for 3 min")
+    lines = lines[lines.index("At the end of the run:") + 1 :]
     assert lines[0].startswith("The chain has halted: there has been no block for")
     assert any(line.startswith("F  service") for line in lines[:10])
     weights = tmp_path / "mine.toml"

@@ -32,6 +32,7 @@ REPORT_KEYS = [
     "supply",
     "energy_kwh",
     "faults",
+    "verdict",
     "wall_seconds",
 ]
 
