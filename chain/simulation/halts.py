@@ -109,26 +109,22 @@ def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
     final = world.tree.records[0]
     first = 0
     for number, gap in enumerate(gaps):
-        latest = _find_latest_final(world, gap.until_us)
+        latest = world.get_finalized(gap.until_us)
         is_waiting = is_ancestor(world, latest, final)
         if is_waiting and not gap.is_ongoing:
             continue
         wait = Gap(gaps[first].since_us, gap.until_us, is_ongoing=is_waiting)
         has_grown = number - first > HALTED_INTERVALS
-        if has_grown and wait.span_us > limit_us and gap.since_us - final.published_us > max_age_us:
+        if has_grown and wait.span_us > limit_us and _measure_final_age_us(world, gap.since_us) > max_age_us:
             stalls.append(wait)
         final = latest
         first = number + 1
     return stalls
 
 
-def _find_latest_final(world: World, at_us: TimeUs) -> BlockRecord:
-    """Ask the latest proposer too, since finality may advance on a branch that is not yet the heaviest."""
-    newest = world.tree.records[world.tree.count_published(at_us) - 1]
-    if newest.parent is None:
-        return newest
-    finals = world.get_finalized(at_us), world.view(newest.origin, at_us).get_finalized()
-    return max(finals, key=lambda final: final.height)
+def _measure_final_age_us(world: World, at_us: TimeUs) -> int:
+    """Return the age of the newest block that is final for any node, which may follow another branch than the best."""
+    return min(at_us - world.view(node, at_us).get_finalized().published_us for node in range(world.node_count))
 
 
 def _get_turn_us(world: World) -> int:
