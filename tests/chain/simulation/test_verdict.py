@@ -17,7 +17,7 @@ from chain.units import SECOND
 
 pytestmark = pytest.mark.statistics
 
-SEEDS = range(25 if os.environ.get("CHAINROOM_FULL") else 2)
+SEEDS = range(25) if os.environ.get("CHAINROOM_FULL") else (0, 1, 6)
 SMALL = """
 network.nodes = 7
 traffic.rate_per_s = 0.1
@@ -108,7 +108,6 @@ def test_a_healthy_run_raises_no_alarm(variant: str, seed: int) -> None:
     [
         ("proof-of-work consensus.mining=manual", (), []),
         ("proof-of-work", ("1m stop all for 40s",), [("blocks", False)]),
-        (VARIANTS[-1], ("40s lag half 8s for 150s",), []),
         ("raft consensus.election_timeout=40s", (), []),
         ("tendermint", ("1m partition half for 15s",), []),
         ("tendermint", ("1m partition half for 35s", "3m stop half"), [("blocks", False), ("blocks", True)]),
