@@ -114,17 +114,19 @@ def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
         if is_waiting and not gap.is_ongoing:
             continue
         wait = Gap(gaps[first].since_us, gap.until_us, is_ongoing=is_waiting)
+        recent = gaps[max(first, number - HALTED_INTERVALS) : number + 1]
         has_grown = number - first > HALTED_INTERVALS
-        if has_grown and wait.span_us > limit_us and _measure_final_age_us(world, gap.since_us) > max_age_us:
+        if has_grown and wait.span_us > limit_us and _measure_final_age_us(world, recent) > max_age_us:
             stalls.append(wait)
         final = latest
         first = number + 1
     return stalls
 
 
-def _measure_final_age_us(world: World, at_us: TimeUs) -> int:
-    """Return the age of the newest block that is final for any node, which may follow another branch than the best."""
-    return min(at_us - world.view(node, at_us).get_finalized().published_us for node in range(world.node_count))
+def _measure_final_age_us(world: World, recent: Sequence[Gap]) -> int:
+    """Return the age of the newest block that was recently final for any node. A node's final block can fall back."""
+    views = (world.view(node, gap.since_us) for gap in recent for node in range(world.node_count))
+    return recent[-1].since_us - max(view.get_finalized().published_us for view in views)
 
 
 def _get_turn_us(world: World) -> int:

@@ -108,6 +108,7 @@ def test_a_healthy_run_raises_no_alarm(variant: str, seed: int) -> None:
     [
         ("proof-of-work consensus.mining=manual", (), []),
         ("proof-of-work", ("1m stop all for 40s",), [("blocks", False)]),
+        (VARIANTS[-1], ("40s lag half 8s for 150s",), []),
         ("raft consensus.election_timeout=40s", (), []),
         ("tendermint", ("1m partition half for 15s",), []),
         ("tendermint", ("1m partition half for 35s", "3m stop half"), [("blocks", False), ("blocks", True)]),
