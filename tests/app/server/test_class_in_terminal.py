@@ -79,7 +79,7 @@ async def test_a_class_in_a_lesson_continues_there_unless_the_teacher_goes_back(
         await player.press("b" if goes_back else "enter")
         await player.until(lambda: get_room(player.app).host.session.is_lesson != goes_back)
         await player.until(lambda: get_room(player.app).host.session is player.session)
-        assert [*get_room(player.app).questions.list_all()[0].votes.values()] == [0]
+        assert [*get_room(player.app).questions.list_all()[0].list_votes().values()] == [0]
 
 
 @pytest.mark.parametrize(("key", "goes_back"), [("escape", False), ("enter", True)])
