@@ -1,0 +1,89 @@
+"""After every move of a term, the reports, the podium and the phones agree with an independent score sheet.
+
+A failure prints the term so far, which can be added to ``TERMS``.
+"""
+
+import os
+from random import Random
+
+import pytest
+
+from app.base.storage import encryption
+from tests.helpers.class_term import Term
+from tests.helpers.term_moves import choose_move
+
+SEEDS = range(40 if os.environ.get("CHAINROOM_FULL") else 2)
+MOVES = 120
+BOTH_RIGHT = "join Ana; join Ben; ask hashes; answer Ana 0; answer Ben 0; reveal 0; close"
+TO_STEP = "start_lesson; go_to_step"
+TERMS = {
+    "a repeat spares the absent": (
+        f"{BOTH_RIGHT}; ask shuffled; answer Ben 0; reveal 1; close",
+        {"Ana": 1, "Ben": 0},
+    ),
+    "a repeat by hands changes no points": (
+        f"{BOTH_RIGHT}; ask_again 0; hands 1 7; reveal 0; close",
+        {"Ana": 1, "Ben": 1},
+    ),
+    "a rehearsed step still scores": (
+        f"{TO_STEP}; solve; join Ana; {TO_STEP}; vote Ana 0; solve",
+        {"Ana": 1},
+    ),
+    "a step scores for last week's absentee": (
+        f"join Ana; join Ben; {TO_STEP}; vote Ana 1; solve; {TO_STEP}; vote Ana 0; vote Ben 0; solve",
+        {"Ana": 0, "Ben": 1},
+    ),
+    "voting again changes no points": (
+        f"join Ana; join Ben; {TO_STEP}; vote Ana 1; vote_again; vote Ana 0; vote Ben 0; solve",
+        {"Ana": 0, "Ben": 0},
+    ),
+    "a leaver stays in the report": (
+        f"{BOTH_RIGHT}; leave Ana",
+        {"Ana": 1, "Ben": 1},
+    ),
+    "all who share a tablet score": (
+        "join Ana tablet; ask fees; answer Ana 0; leave Ana; join Ben tablet; answer Ben 1; reveal 0; close",
+        {"Ana": 1, "Ben": 0},
+    ),
+    "a removed student returns with her points": (
+        f"{BOTH_RIGHT}; remove Ana; join Ana",
+        {"Ana": 1, "Ben": 1},
+    ),
+    "the same wording with other choices is another question": (
+        f"{BOTH_RIGHT}; ask keys; answer Ana 0; answer Ben 1; reveal 0; close",
+        {"Ana": 2, "Ben": 1},
+    ),
+    "a rehearsed question opens afresh": (
+        "go_to_part 1; reveal 0; go_to_part 2; join Ana; go_to_part 1; answer Ana 0; reveal 0; close",
+        {"Ana": 1},
+    ),
+    "points survive a kill and a round trip": (
+        f"{BOTH_RIGHT}; kill; carry; rename Ana Eva; ask fees; answer Eva 1; reveal 1; close; carry",
+        {"Eva": 2, "Ben": 1},
+    ),
+}
+"""The moves of each term, and the points at its end."""
+
+
+@pytest.fixture
+async def term(tmp_path, monkeypatch):
+    monkeypatch.delenv("CHAINROOM_SAVES", raising=False)
+    monkeypatch.setattr(encryption, "MODERATE", encryption.CHEAPEST)
+    monkeypatch.setattr("app.server.rate_limit.BURST", 10**6)  # a term passes in seconds
+    term = Term(tmp_path, monkeypatch)
+    yield term
+    await term.home.stop()
+
+
+@pytest.mark.parametrize(("script", "points"), TERMS.values(), ids=TERMS)
+async def test_a_scripted_term_agrees_with_the_sheet(term, script, points):
+    await term.play(script)
+    assert {student.name: term.sheet.count_points(student) for student in term.sheet.list_reported()} == points
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+async def test_a_random_term_agrees_with_the_sheet(term, seed):
+    random = Random(seed)
+    await term.play("join Ana; join Ben; join Cem tablet")
+    for _ in range(MOVES):
+        await term.play(choose_move(term, random))
