@@ -6,9 +6,10 @@ import io
 import re
 
 from tests.helpers.class_home import ClassHome
-from tests.helpers.score_sheet import ScoreSheet, Student
+from tests.helpers.score_sheet import Round, ScoreSheet, Student
 
 VERDICTS = {True: "right", False: "wrong", None: ""}
+TICKS = {True: "✓", False: "✗", None: "–"}
 
 
 def compare(subject: str, shown: object, expected: object) -> None:
@@ -62,11 +63,31 @@ def _read_rows(table: str) -> list[list[str]]:
     return [[html.unescape(re.sub("<.*?>", "", cell)) for cell in row] for row in rows]
 
 
+def _mark(vote: Round, choice: int | None, verdict: bool | None) -> str:
+    if choice is None:
+        return "" if vote.question.is_poll else "–"
+    letter = "ABCD"[choice]
+    if verdict is not None:
+        return f"{letter} {TICKS[verdict]}"
+    return f"({letter})" if vote.gives_points else letter
+
+
+def _build_html_row(sheet: ScoreSheet, student: Student) -> list[str]:
+    verdicts = sheet.judge_questions(student)
+    marks = [_mark(vote, vote.find_choice(student), verdicts.get(vote)) for vote in sheet.list_questions()]
+    marks += [TICKS[verdict] for verdict in sheet.judge_steps(student)]
+    return [_label(student), str(sheet.count_points(student)), *marks]
+
+
 def _check_html(page: str, sheet: ScoreSheet) -> None:
     table, _, rest = page.partition('<table id="participants"')[2].partition("</table>")
-    shown = [(_drop_number(name), int(points)) for name, points, *_ in _read_rows(table)[1:]]
-    expected = [(_label(student), sheet.count_points(student)) for student in sheet.list_reported()]
-    compare("HTML participants", sorted(shown), sorted(expected))
+    shown = [[_drop_number(name), points] for name, points, *_ in _read_rows(table)[1:]]
+    for answers in re.findall('<table class="answers".*?</table>', rest, re.DOTALL):
+        for row, (name, *marks) in zip(shown, _read_rows(answers)[1:], strict=True):
+            compare("Name beside the answers", _drop_number(name), row[0])
+            row.extend(marks)
+    expected = [_build_html_row(sheet, student) for student in sheet.list_reported()]
+    compare("HTML rows", sorted(shown), sorted(expected))
 
 
 async def _check_teachers_page(home: ClassHome, sheet: ScoreSheet) -> None:

@@ -70,7 +70,7 @@ class Student:
         self.ended_sanctions |= other.ended_sanctions
 
 
-@dataclass
+@dataclass(eq=False)
 class Round:
     """One vote on a question or on a lesson's step."""
 
@@ -241,19 +241,25 @@ class ScoreSheet:
             verdicts.append(first and first.find_choice(student) == first.right.value)
         return verdicts
 
-    def count_points(self, student: Student) -> int:
+    def judge_questions(self, student: Student) -> dict[Round, bool]:
+        """Return whether the student was right, in the latest revealed round of each question that she answered."""
         latest = {}
         for vote in self.list_questions():
-            if vote.gives_points and (choice := vote.find_choice(student)) is not None:
-                latest[vote.question.identity] = choice == vote.right.value
-        return [*latest.values(), *self.judge_steps(student)].count(True)
+            if vote.gives_points and vote.find_choice(student) is not None:
+                latest[vote.question.identity] = vote
+        return {vote: vote.find_choice(student) == vote.right.value for vote in latest.values()}
+
+    def count_points(self, student: Student) -> int:
+        return [*self.judge_questions(student).values(), *self.judge_steps(student)].count(True)
 
     def count_possible_points(self) -> int:
         questions = {vote.question.identity for vote in self.list_questions() if vote.gives_points}
         return len(questions) + len(self.list_steps())
 
     def has_answered(self, student: Student) -> bool:
-        return any(vote.find_choice(student) is not None for vote in self.rounds.values())
+        """Return whether the reports have an answer of the student's."""
+        choices = [vote.find_choice(student) for vote in self.list_questions()]
+        return any(answer is not None for answer in (*choices, *self.judge_steps(student)))
 
     def list_reported(self) -> list[Student]:
         return [student for student in self.list_students() if student.status == "seated" or self.has_answered(student)]
