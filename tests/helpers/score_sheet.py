@@ -101,7 +101,10 @@ class Round:
         return [counts[choice] for choice in range(len(self.question.choices))]
 
     def merge(self, other: "Round") -> None:
+        closed = [dict(vote.answers) for vote in (self, other) if vote.right is not None]
         keep_later(self.answers, other.answers)
+        for answers in closed:  # a removal in the other copy erases none of these
+            self.answers |= {key: entry for key, entry in answers.items() if self.answers[key].value is None}
         keep_later(self.hands, other.hands)
         self.right = max(filter(None, (self.right, other.right)), default=None)
 
@@ -169,8 +172,8 @@ class ScoreSheet:
                 vote.answers[student.key] = self.note(None)
 
     def lift_ban(self, student: Student) -> None:
-        student.facts["presence"] = self.note("removed")
         student.ended_sanctions |= student.sanctions
+        student.sanctions.add(self.note("removed"))
 
     def list_earlier(self, name: str) -> list[Student]:
         """Return those whose points the teacher can give to the seated student of this name."""
