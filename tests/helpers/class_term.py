@@ -166,7 +166,7 @@ class Term:
 
     async def reveal(self, right: int) -> None:
         await self.home.teach("POST", "/question/answer", right=right)
-        self.sheet.shown.right = self.sheet.note(right)
+        self.sheet.shown.reveal(self.sheet.note(right))
 
     async def close(self) -> None:
         await self.home.teach("DELETE", "/question")
@@ -204,7 +204,7 @@ class Term:
     async def show_votes(self) -> None:
         """Close the step's vote. The teacher picks a wrong answer, which changes no mark."""
         await self._send_choice("teacher", "/lesson/choice", 1)
-        self.sheet.step.right = self.sheet.note(0)
+        self.sheet.step.reveal(self.sheet.note(0))
 
     async def vote_again(self) -> None:
         """Play a wrong answer, and begin another vote."""
@@ -216,7 +216,7 @@ class Term:
     async def solve(self) -> None:
         """Play the teacher's own, right answer, and end the lesson."""
         await self.home.teach("POST", "/lesson/action", values={"block": STEP.choices[0]})
-        self.sheet.step.right = self.sheet.note(0)
+        self.sheet.step.reveal(self.sheet.note(0))
         await self.end_lesson()
 
     async def end_lesson(self) -> None:
@@ -283,3 +283,4 @@ class Term:
         await check_reports(self.home, self.sheet)  # before joining could hide a lost seat
         for student in self.sheet.list_students("seated"):
             await self.home.join(student.name, device=student.device)
+            self.sheet.reconnect(student)

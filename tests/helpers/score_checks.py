@@ -132,7 +132,7 @@ async def _check_own_answers(home: ClassHome, sheet: ScoreSheet) -> None:
         compare("Name on the phone", phone["name"], student.name)
         if sheet.shown is not None and not sheet.shown.question.is_poll:
             compare(f"Own answer: {student.name}", phone["question"]["own"], sheet.shown.find_choice(student))
-        if sheet.step is not None:
+        if sheet.step is not None and sheet.step.right is None:
             choice = sheet.step.find_choice(student)
             expected = "" if choice is None else sheet.step.question.choices[choice]
             compare(f"Own vote: {student.name}", phone["vote"]["own"], expected)

@@ -6,6 +6,7 @@ A sheet is one computer's copy of a class. Each entry has the time at which it w
 from collections import Counter
 from copy import deepcopy
 from dataclasses import dataclass, field
+from math import inf
 from typing import Any, NamedTuple
 
 
@@ -82,6 +83,11 @@ class Round:
     hands: dict[int, Entry] = field(default_factory=dict)
     right: Entry | None = None
     """The right choice, once the votes are shown; -1 if there is none."""
+    closed_at: float = inf
+
+    def reveal(self, right: Entry) -> None:
+        self.right = right
+        self.closed_at = min(self.closed_at, right.time)
 
     @property
     def gives_points(self) -> bool:
@@ -101,10 +107,11 @@ class Round:
         return [counts[choice] for choice in range(len(self.question.choices))]
 
     def merge(self, other: "Round") -> None:
-        closed = [dict(vote.answers) for vote in (self, other) if vote.right is not None]
-        keep_later(self.answers, other.answers)
-        for answers in closed:  # a removal in the other copy erases none of these
-            self.answers |= {key: entry for key, entry in answers.items() if self.answers[key].value is None}
+        self.closed_at = min(self.closed_at, other.closed_at)
+        for key, entry in other.answers.items():
+            earlier, later = sorted((entry, self.answers.get(key, entry)), key=lambda candidate: candidate.time)
+            is_dropped_late = later.value is None and later.time > self.closed_at  # it erases no closed answer
+            self.answers[key] = earlier if is_dropped_late else later
         keep_later(self.hands, other.hands)
         self.right = max(filter(None, (self.right, other.right)), default=None)
 
@@ -159,6 +166,10 @@ class ScoreSheet:
         student.facts |= {"presence": self.note("seated"), "device": self.note(device)}
         student.ended_sanctions |= student.sanctions
 
+    def reconnect(self, student: Student) -> None:
+        """Note that a seated student has joined again. That is her latest joining, but doesn't change the class."""
+        student.facts |= {"presence": Entry(self.now, "seated"), "device": Entry(self.now, student.device)}
+
     def rename(self, student: Student, name: str) -> None:
         student.facts["name"] = self.note(name)
 
@@ -188,7 +199,8 @@ class ScoreSheet:
         for vote in self.rounds.values():
             for earlier, key in self.united.items():
                 if earlier in vote.answers and not vote.question.is_poll:
-                    keep_later(vote.answers, {key: vote.answers.pop(earlier)})
+                    entries = filter(None, (vote.answers.pop(earlier), vote.answers.get(key)))
+                    vote.answers[key] = max(entries, key=lambda entry: (entry.value is not None, entry.time))
 
     # Rounds -----------------------------------------------------------------------------------------------------------
 
@@ -279,10 +291,18 @@ class ScoreSheet:
     def have_both_changed(self, other: "ScoreSheet") -> bool:
         return bool(self.changes - other.changes and other.changes - self.changes)
 
+    def _forget_abandoned_steps(self) -> None:
+        """Drop the votes of lessons that ended before the votes were shown."""
+        for time, vote in [*self.rounds.items()]:
+            if vote.teaching is not None and vote.right is None and vote is not self.step:
+                del self.rounds[time]
+
     def merge(self, file: "ScoreSheet", network: str = "") -> None:
         file = deepcopy(file)
+        for sheet in (self, file):
+            sheet._forget_abandoned_steps()
         continuing = file if network == "file" or self.changes < file.changes else self
-        seated = {student.key for student in continuing.list_students("seated")}
+        seated = {(student.key, student.name) for student in continuing.list_students("seated")}
         self.stage = continuing.stage
         self.changes |= file.changes
         for key, student in file.students.items():
@@ -292,5 +312,6 @@ class ScoreSheet:
         self.united |= file.united
         self._move_united_answers()
         for student in self.list_students("seated"):
-            if student.key not in seated and len(self.list_students("seated", name=student.name)) > 1:
+            has_namesake = len(self.list_students("seated", name=student.name)) > 1
+            if has_namesake and (student.key, student.name) not in seated:
                 self.leave(student)

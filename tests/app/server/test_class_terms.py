@@ -57,6 +57,17 @@ TERMS = {
         "go_to_part 1; reveal 0; go_to_part 2; join Ana; go_to_part 1; answer Ana 0; reveal 0; close",
         {"Ana": 1},
     ),
+    "points follow a name only when the teacher confirms it": (
+        f"{BOTH_RIGHT}; remove Ana; join Ana laptop; ask fees; answer Ana 1; reveal 1; close; confirm Ana",
+        {"Ana": 2, "Ben": 1},
+    ),
+    "a merge keeps the answers, the ban and the rename of both copies": (
+        (
+            f"{BOTH_RIGHT}; carry; ban Ben; ask keys; answer Ana 0; reveal 0; "
+            "switch; rename Ana Eva; ask shuffled; answer Ben 0; reveal 1; close; carry file"
+        ),
+        {"Eva": 2, "Ben": 0},
+    ),
     "points survive a kill and a round trip": (
         f"{BOTH_RIGHT}; kill; carry; rename Ana Eva; ask fees; answer Eva 1; reveal 1; close; carry",
         {"Eva": 2, "Ben": 1},
