@@ -12,8 +12,9 @@ from app.base.storage import encryption
 from tests.helpers.class_term import Term
 from tests.helpers.term_moves import choose_move
 
-SEEDS = range(40 if os.environ.get("CHAINROOM_FULL") else 2)
-MOVES = 120
+IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
+SEEDS = range(40 if IS_FULL else 2)
+MOVES = 120 if IS_FULL else 80
 BOTH_RIGHT = "join Ana; join Ben; ask hashes; answer Ana 0; answer Ben 0; reveal 0; close"
 TO_STEP = "start_lesson; go_to_step"
 TERMS = {
