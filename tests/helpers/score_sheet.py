@@ -314,4 +314,4 @@ class ScoreSheet:
         for student in self.list_students("seated"):
             has_namesake = len(self.list_students("seated", name=student.name)) > 1
             if has_namesake and (student.key, student.name) not in seated:
-                self.leave(student)
+                student.facts["presence"] = student.facts["presence"]._replace(value="left")

@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 from msgspec.structs import replace
 
 from app.run.classes.matching import match_migrated
-from app.run.classes.record import COUNTERS, SETTINGS, ClassRecord
+from app.run.classes.record import COUNTERS, MERGEABLE, SETTINGS, ClassRecord, read_step_vote
 from app.run.classes.rounds import Answer, Round
 from app.run.classes.scoring import sort_rounds
 from app.run.classes.students import Student
@@ -40,6 +40,7 @@ def unite(leading: ClassRecord, other: ClassRecord) -> ClassRecord:
     """Return the union of two copies, which continues in the network of the first."""
     students = _unite_students(leading, other)
     new_ids = {student.id: student.same_as for student in students if student.same_as}
+    merged_sittings = {key: changes for key, changes in other.sittings.items() if key.endswith(MERGEABLE)}
     is_ancestor = includes(leading, other)
 
     def unite_rounds(known: Sequence[Round], arriving: Sequence[Round]) -> tuple[Round, ...]:
@@ -54,7 +55,8 @@ def unite(leading: ClassRecord, other: ClassRecord) -> ClassRecord:
         students=students,
         rounds=unite_rounds(leading.rounds, other.rounds),
         steps=unite_rounds(leading.steps, other.steps),
-        parts=_merge_parts(leading, other),
+        parts=leading.parts | _merge_controls(leading, other) | _merge_ballots(leading, other, students),
+        sittings=take_maxima(leading.sittings, merged_sittings),
         settings_ms=take_maxima(leading.settings_ms, other.settings_ms),
         edited_ms=max(leading.edited_ms, other.edited_ms),
         wallets=None if leading.wallets is None else sorted({*leading.wallets, *(other.wallets or ())}),
@@ -69,14 +71,29 @@ def take_maxima(one: Mapping[K, V], other: Mapping[K, V]) -> dict[K, V]:
     return {**one, **{key: max(value, one.get(key, value)) for key, value in other.items()}}
 
 
-def _merge_parts(leading: ClassRecord, other: ClassRecord) -> dict[str, dict[str, Any]]:
+def _merge_controls(leading: ClassRecord, other: ClassRecord) -> dict[str, dict[str, Any]]:
     controls = dict(leading.controls)
     for key, value in other.controls.items():
         if key in COUNTERS:
             controls[key] = take_maxima(controls.get(key, {}), value)
         elif key in SETTINGS and other.settings_ms.get(key, 0) > leading.settings_ms.get(key, 0):
             controls[key] = value
-    return leading.parts | {"controls": controls} if controls else leading.parts
+    return {"controls": controls} if controls else {}
+
+
+def _merge_ballots(leading: ClassRecord, other: ClassRecord, students: Sequence[Student]) -> dict[str, dict[str, Any]]:
+    """Return the part with the vote on the current step, which becomes a round only when it closes."""
+    vote = read_step_vote(leading)
+    theirs = read_step_vote(other)
+    is_same_vote = (leading.lesson, vote.number, vote.step) == (other.lesson, theirs.number, theirs.step)
+    ballots = theirs.ballots | vote.ballots if is_same_vote else vote.ballots
+    if not ballots:
+        return {}
+    enrolled = {student.id for student in students if student.is_enrolled}
+    ids = {student.id: student.same_as or student.id for student in students}
+    valid = {ids[student]: ballot for student, ballot in ballots.items() if ids.get(student) in enrolled}
+    lesson = leading.parts.get("lesson", {})
+    return {"lesson": lesson | {"vote": lesson.get("vote", {}) | {"ballots": valid}}}
 
 
 # Rounds ---------------------------------------------------------------------------------------------------------------
@@ -86,6 +103,8 @@ def _merge_round(leading: Round, other: Round) -> Round:
     revealed, rest = sorted((leading, other), key=lambda copy: (copy.revealed_ms, copy.right is not None), reverse=True)
     counted = max(leading, other, key=lambda copy: (copy.hands_ms, bool(copy.hands)))
     merged = replace(revealed, asked_ms=leading.asked_ms, hands=counted.hands, hands_ms=counted.hands_ms)
+    if rest.right is not None:
+        merged = replace(merged, closed_ms=min(revealed.closed_ms, rest.closed_ms))
     if revealed.is_anonymous != rest.is_anonymous:  # one copy's totals are the other's named answers
         return merged
     fuller = max(revealed, rest, key=lambda copy: copy.revision)
@@ -99,7 +118,7 @@ def _merge_round(leading: Round, other: Round) -> Round:
 def _iter_valid(copy: Round, other: Round) -> Iterator[Answer]:
     """Yield a copy's answers. A removal drops no vote from a round that the other computer had already closed."""
     for answer in copy.answers:
-        was_closed = other.right is not None and other.revealed_ms < answer.given_ms
+        was_closed = other.right is not None and other.closed_ms < answer.given_ms
         if answer.choice is not None or not was_closed or answer.student not in other.list_votes():
             yield answer
 
@@ -125,7 +144,8 @@ def _unite_students(leading: ClassRecord, other: ClassRecord) -> tuple[Student, 
         elif student.id in answered:  # early releases forgot the students who were gone
             students[student.id] = replace(student, node=None)
     _resolve_replacements(students)
-    seated_first = (students[student.id] for student in (*leading.members, *students.values()))
+    unchanged = (student for student in leading.members if student.name == students[student.id].name)
+    seated_first = (students[student.id] for student in (*unchanged, *leading.members, *students.values()))
     nodes = _assign_nodes(seated_first)
     return tuple(replace(student, node=nodes.get(student.id)) for student in students.values())
 
@@ -133,6 +153,7 @@ def _unite_students(leading: ClassRecord, other: ClassRecord) -> tuple[Student, 
 def _merge_student(leading: Student, other: Student) -> Student:
     named = max(leading, other, key=lambda copy: copy.named_ms)
     seated = max(leading, other, key=lambda copy: copy.seated_ms)
+    joined = max(leading, other, key=lambda copy: copy.joined_ms)
     account = leading if leading.address else other
     stays = seated.node is not None and leading.node is not None
     return replace(
@@ -140,8 +161,9 @@ def _merge_student(leading: Student, other: Student) -> Student:
         name=named.name,
         named_ms=named.named_ms,
         node=leading.node if stays else seated.node,
-        device=seated.device or other.device,
-        seated_ms=seated.seated_ms,
+        device=joined.device or other.device,
+        joined_ms=joined.joined_ms,
+        left_ms=max(leading.left_ms, other.left_ms),
         removals=take_maxima(leading.removals, other.removals),
         same_as=leading.same_as or other.same_as,
     )

@@ -39,6 +39,8 @@ SETTINGS: Final = ("name", "is_ended", "naming", "class_list", "is_locked", "has
 """The keys of the part ``controls`` that the teacher edits. Merging takes the later value of each."""
 COUNTERS: Final = ("departures", "own_code_changes")
 """The keys of that part that revoke tokens and codes. Merging takes the higher counts."""
+MERGEABLE: Final = "-class"
+"""Ends the keys of ``sittings`` that count changes to the record. The other keys count changes to the network."""
 _MAX_OPENED_S: Final = 2**34  # the year 2514; not every system can show much later dates
 
 
@@ -75,7 +77,7 @@ class ClassRecord(msgspec.Struct, frozen=True):
     landmarks: dict[str, tuple[int, str]] = {}
     """Where the class has left these runs. Their ids aren't enough: earlier saves and exports have the same."""
     sittings: dict[str, int] = {}
-    """A version vector: the number of changes for each time that the class was open, under a random key."""
+    """A version vector: the number of changes for each time that the class was open, under random keys."""
     beginnings: list[str] = []
     """What the class's runs of earlier releases, which may lack its id, are known by."""
     migrated: list[str] = []
@@ -117,6 +119,19 @@ def _differs_from_new(key: str, value: object) -> bool:
     return value != _AS_NEW[key] if key in _AS_NEW else bool(value)
 
 
+class OpenVote(msgspec.Struct):
+    """What merging needs of the vote on a lesson's current step (app/server/classroom/ballots.py)."""
+
+    number: int = 0
+    step: int = 0
+    ballots: dict[str, list[str]] = {}
+
+
+def read_step_vote(record: ClassRecord) -> OpenVote:
+    """Return the vote on the step that a class is at. Raises ValidationError."""
+    return msgspec.convert(record.parts.get("lesson", {}).get("vote", {}), OpenVote)
+
+
 def convert_record(content: dict[str, Any]) -> ClassRecord:
     """Return the record for the content of a file, of any version. Raises ValidationError."""
     record = msgspec.convert(convert_class(content) if is_version_1(content) else content, ClassRecord, str_keys=True)
@@ -124,6 +139,7 @@ def convert_record(content: dict[str, Any]) -> ClassRecord:
         asked.check()
     for key in COUNTERS:
         msgspec.convert(record.controls.get(key, {}), dict[str, int])
+    read_step_vote(record)
     opened_s = record.opened_s if 0 <= record.opened_s <= _MAX_OPENED_S else 0.0
     return replace(record, rounds=sort_rounds(record.rounds), opened_s=opened_s)
 

@@ -47,6 +47,8 @@ class Round(msgspec.Struct, frozen=True, omit_defaults=True):
     right: int | None = None
     """The choice that was revealed as right, or ``ONLY_VOTES``. None until then."""
     revealed_ms: int = 0
+    closed_ms: int = 0
+    """When it was first revealed. The teacher may have corrected the right answer since."""
     answers: tuple[Answer, ...] = ()
     """One for each student at most. Those of an anonymous round are never written: see ``hide_voters``."""
     unnamed: dict[int, int] = {}
@@ -109,9 +111,12 @@ class Round(msgspec.Struct, frozen=True, omit_defaults=True):
         return replace(self, answers=tuple(latest.values()))
 
     def reassign(self, new_ids: dict[str, str]) -> "Round":
-        """Return the round after some students' ids have been replaced."""
-        moved = (replace(answer, student=new_ids.get(answer.student, answer.student)) for answer in self.answers)
-        return replace(self, answers=()).add_answers(moved)
+        """Return the round after some students' ids have been replaced. If both have voted, the later vote stays."""
+        if new_ids.keys().isdisjoint(answer.student for answer in self.answers):
+            return self
+        ranked = sorted(self.answers, key=lambda answer: (answer.choice is not None, answer.given_ms))
+        moved = (replace(answer, student=new_ids.get(answer.student, answer.student)) for answer in ranked)
+        return replace(self, answers=tuple({answer.student: answer for answer in moved}.values()))
 
     def hide_voters(self) -> "Round":
         """Return the round as it may be written. If it is anonymous, only the totals remain."""

@@ -34,8 +34,8 @@ class Student(msgspec.Struct, frozen=True, omit_defaults=True):
     same_as: str = ""
     """The id that replaces this one, if the teacher has confirmed that both are the same person."""
     named_ms: int = 0
-    seated_ms: int = 0
-    """When the student last joined or left."""
+    joined_ms: int = 0
+    left_ms: int = 0
     is_migrated: bool = False
     """Whether the student joined before there were ids. Their token and code must stay valid, so they use names."""
 
@@ -47,6 +47,11 @@ class Student(msgspec.Struct, frozen=True, omit_defaults=True):
         if Removal.MAY_RETURN in self.removals.values():
             return "removed"
         return "left" if self.node is None else "present"
+
+    @property
+    def seated_ms(self) -> int:
+        """When the student last joined or left."""
+        return max(self.joined_ms, self.left_ms)
 
     @property
     def is_enrolled(self) -> bool:

@@ -122,7 +122,8 @@ def import_record(saves: Saves, document: SaveDocument, network: Side | None = N
         saves.on_notice(f"The class {record.title} gets the file's answers when it is next opened.")
     elif here is not None and is_later(here, arrived) and (here.sittings != arrived.sittings or not here.sittings):
         saves.on_notice(f"This computer has a newer copy of the class {record.title}, so its network continues.")
-    return ImportedClass(record, has_choice=not (includes(record, arrived) or includes(arrived, record)))
+    has_choice = here is not None and not (includes(here, arrived) or includes(arrived, here))
+    return ImportedClass(record, has_choice)
 
 
 def _choose_network(saves: Saves, chosen: ClassRecord, other: ClassRecord) -> ClassRecord:

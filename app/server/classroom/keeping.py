@@ -15,15 +15,52 @@ from app.base.storage.errors import DamagedFile, NewerFile, StorageBusy, Storage
 from app.run.classes.edit_clock import EditClock
 from app.run.classes.links import find_class, join_class
 from app.run.classes.migration import name_beginning
-from app.run.classes.record import SETTINGS, ClassRecord, get_path, hold_class, read_held_record, write_record
+from app.run.classes.record import (
+    MERGEABLE,
+    SETTINGS,
+    ClassRecord,
+    get_path,
+    hold_class,
+    read_held_record,
+    write_record,
+)
 from app.run.saves.saved_classes import find_landmark
 from app.run.session import Session
 from app.server.classroom.members import seat_members
 from app.server.host import SessionHost
 from chain.errors import CommandRefused
+from chain.simulation.commands import LeaveNode, RequestCoins, TakeNode
 
 _VIEW_KEYS: Final = ("scene", "podium_us", "timetable", "position", "has_begun")
 """The keys of the part ``stage`` that only say what the projector shows."""
+
+
+def _read_work(record: ClassRecord) -> ClassRecord:
+    """Return a record without what changes when the teacher only looks at the class, or a phone reconnects."""
+    stage = {key: value for key, value in record.parts.get("stage", {}).items() if value and key not in _VIEW_KEYS}
+    return replace(
+        record,
+        students=tuple(replace(student, device="", joined_ms=0) for student in record.students),
+        parts=record.parts | {"stage": stage},
+        edited_ms=0,
+        opened_s=0.0,
+        speed=None,
+        question="",
+        left_s=None,
+        landmarks={},
+        sittings={},
+    )
+
+
+def _read_network_work(session: Session) -> tuple[str, int] | None:
+    """Return a run's id and the index of its last command that a merge can't repeat, as it does seats and gifts."""
+    log = session.simulation.log
+    for index in reversed(range(len(log))):
+        command = log[index].command
+        is_gift = isinstance(command, RequestCoins) and index > 0 and isinstance(log[index - 1].command, TakeNode)
+        if not (is_gift or isinstance(command, TakeNode | LeaveNode)):
+            return session.tag.id, index
+    return None
 
 
 class RecordKeeper:
@@ -45,7 +82,8 @@ class RecordKeeper:
         self.record = stored or self._begin()
         """The class when it was last looked at."""
         self.clock = EditClock(self.record.edited_ms)
-        self._counted = self._read_work(self.record)
+        self._counted = _read_work(self.record)
+        self._counted_network = _read_network_work(self._session)
 
     def follow(self, build: Callable[[ClassRecord], ClassRecord]) -> None:
         """Begin to record a class that has been loaded. ``build`` returns a record with what has happened in it.
@@ -54,7 +92,8 @@ class RecordKeeper:
         """
         self._build = build
         self.record = build(self.record)
-        self._counted = self._read_work(self.record)
+        self._counted = _read_work(self.record)
+        self._counted_network = _read_network_work(self._session)
 
     def _update(self) -> None:
         """Take the class as it is now. Nothing in the new record is changed later, so a thread can write it."""
@@ -139,29 +178,20 @@ class RecordKeeper:
             if is_leaving or self.record != self._written:
                 self._pending = self.record
 
-    def _read_work(self, record: ClassRecord) -> tuple[ClassRecord, int]:
-        """Return a record without what merely looking at the class changes, and the number of its run's commands."""
-        stage = {key: value for key, value in record.parts.get("stage", {}).items() if value and key not in _VIEW_KEYS}
-        content = replace(
-            record,
-            parts=record.parts | {"stage": stage},
-            opened_s=0.0,
-            speed=None,
-            question="",
-            left_s=None,
-            landmarks={},
-            sittings={},
-        )
-        return content, len(self._session.simulation.log)
-
     def _count_work(self, *, is_leaving: bool) -> None:
-        """Count the sitting if something was done in it. Only its first command costs a write of the record."""
-        work = self._read_work(self.record)
-        count = self.record.sittings.get(self._sitting, 0)
-        is_due = is_leaving or not count or work[0] != self._counted[0]
-        if is_due and work != self._counted:
+        """Count the changes of this sitting. Of those to the network, only the first costs a write of the record."""
+        if (work := _read_work(self.record)) != self._counted:
             self._counted = work
-            self.record = replace(self.record, sittings=self.record.sittings | {self._sitting: count + 1})
+            self._count(self._sitting + MERGEABLE)
+        is_due = not self._session.is_lesson and (is_leaving or self._sitting not in self.record.sittings)
+        if is_due and (network := _read_network_work(self._session)) != self._counted_network:
+            self._counted_network = network
+            if network is not None:
+                self._count(self._sitting)
+
+    def _count(self, key: str) -> None:
+        sittings = self.record.sittings
+        self.record = replace(self.record, sittings=sittings | {key: sittings.get(key, 0) + 1})
 
     @property
     def is_behind(self) -> bool:

@@ -215,10 +215,8 @@ class Members:
 
     def _is_banned(self, name: str, device: str) -> bool:
         banned = self._roster.select("banned")
-        names = [student.name for student in banned]
-        names += [student.key_name for student in banned if student.key_name not in self._controls.class_list]
         is_device_banned = bool(device) and any(student.device == device for student in banned)
-        return is_device_banned or any(are_confusable(name, other) for other in names)
+        return is_device_banned or any(are_confusable(name, student.name) for student in banned)
 
     def _check_admission(self, name: str, device: str) -> None:
         """Refuse a newcomer, or someone who was removed, if the class can't take them. Raises CommandRefused."""

@@ -214,7 +214,9 @@ class ClassQuestions:
         asked = self._rounds[round_id]
         earlier = self._find_earlier(asked)
         changed = None if earlier is None else _count_changes(asked, earlier)
-        self._put(replace(asked, right=right, revealed_ms=self._clock.tick(), changed=changed))
+        now_ms = self._clock.tick()
+        closed_ms = now_ms if asked.right is None else asked.closed_ms
+        self._put(replace(asked, right=right, revealed_ms=now_ms, closed_ms=closed_ms, changed=changed))
 
     def set_hands(self, asked: Round, choice: int, count: int) -> None:
         """Note how many have raised their hands for a choice. Raises CommandRefused."""
@@ -226,8 +228,10 @@ class ClassQuestions:
         """Record a closed vote on a lesson's step."""
         now_ms = self._clock.tick()
         answers = tuple(replace(answer, given_ms=now_ms) for answer in judged.answers)
-        others = (asked for asked in self._steps if asked.id != judged.id)
-        self._steps = (*others, replace(judged, asked_ms=now_ms, answers=answers))
+        steps = {asked.id: asked for asked in self._steps}
+        known = steps.get(judged.id) or replace(judged, asked_ms=now_ms)  # another computer may have closed it
+        steps[judged.id] = known.add_answers(answers)
+        self._steps = tuple(steps.values())
         self._scores = None
 
     def list_steps(self, step: str, teaching: str) -> list[Round]:

@@ -64,13 +64,13 @@ class Roster:
     def seat(self, student: Student, node: int) -> None:
         """Record that a student has joined or returned."""
         removals = student.advance_removals(Removal.RETURNED)
-        self._put(student, node=node, seated_ms=self._clock.tick(), removals=removals)
+        self._put(student, node=node, joined_ms=self._clock.tick(), removals=removals)
 
     def unseat(self, student: Student, removal: Removal | None) -> None:
         """Record that a student has left, or was removed or banned."""
         now_ms = self._clock.tick()
         removals = student.removals if removal is None else student.removals | {now_ms: removal}
-        self._put(student, node=None, seated_ms=now_ms, removals=removals)
+        self._put(student, node=None, left_ms=now_ms, removals=removals)
 
     def rename(self, student: Student, name: str) -> None:
         """Record a student's new name."""

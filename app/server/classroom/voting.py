@@ -108,8 +108,10 @@ def close_vote(room: Classroom, decision: Decision) -> None:
     step = f"{decision.progress.lesson.name} {vote.step}"
     teaching = room.host.session.tag.family
     earlier = room.questions.list_steps(step, teaching)
-    if any(asked.answers for asked in earlier) or (earlier and not vote.ballots):
-        return  # it can't score, and judging may take seconds
+    round_id = name_part("step", (teaching, step, vote.number))  # the same on two computers that close one vote
+    is_repeat = any(asked.answers and asked.id != round_id for asked in earlier)
+    if is_repeat or any(vote.ballots.keys() <= asked.list_votes().keys() for asked in earlier):
+        return  # nothing more can score, and judging may take seconds
     if (right := _find_right(decision)) is None:
         return
     hands = Counter[int]()
@@ -118,7 +120,7 @@ def close_vote(room: Classroom, decision: Decision) -> None:
     judged = rounds.Round(
         ask=f"{decision.progress.lesson.title}, step {vote.step}",
         choices=rounds.VERDICTS,
-        id=name_part("step", (teaching, step, vote.number)),  # the same on two computers that close one vote
+        id=round_id,
         right=0,
         answers=tuple(rounds.Answer(student, int(answer not in right)) for student, answer in vote.ballots.items()),
         hands=dict(hands),

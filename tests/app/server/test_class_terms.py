@@ -73,6 +73,40 @@ TERMS = {
         f"{BOTH_RIGHT}; kill; carry; rename Ana Eva; ask fees; answer Eva 1; reveal 1; close; carry",
         {"Eva": 2, "Ben": 1},
     ),
+    "confirming keeps a vote although the earlier one was dropped": (
+        (
+            "join Ana; ask fees; answer Ana 0; join Ben; ask keys; answer Ben 0; answer Ana 1; remove Ana; reveal 0; "
+            "rename Ben Ana; confirm Ana"
+        ),
+        {"Ana": 1},
+    ),
+    "a step that was open on two computers scores the ballots of both": (
+        ("join Ana; join Ben; start_lesson; go_to_step; carry; vote Ana 0; switch; vote Ben 0; carry; solve"),
+        {"Ana": 1, "Ben": 1},
+    ),
+    "a removal elsewhere erases no answer to a closed round": (
+        ("join Ana; ask fees; answer Ana 0; carry; reveal 0; switch; remove Ana; reveal 0; carry; carry"),
+        {"Ana": 1},
+    ),
+    "a removal elsewhere keeps the latest device": (
+        (
+            "join Ana; ask fees; answer Ana 0; reveal 0; carry; leave Ana; join_by_code Ana laptop; "
+            "switch; remove Ana; carry; join Ana laptop"
+        ),
+        {"Ana": 1},
+    ),
+    "two copies come together again after a merge": (
+        ("join Ana; leave Ana; carry; ask fees; switch; ask keys; carry; start_lesson; carry"),
+        {},
+    ),
+    "reconnecting is no change": (
+        ("join Ana; carry; switch; ask keys; carry"),
+        {"Ana": 0},
+    ),
+    "a ban leaves a freed name free": (
+        ("join Ana; rename Ana Eva; ban Eva; join Ana tablet"),
+        {"Ana": 0},
+    ),
 }
 """The moves of each term, and the points at its end."""
 

@@ -208,8 +208,8 @@ async def test_unreadable_saves_are_named_kept_and_skipped(saves: Saves) -> None
     [
         (0, b"{", b"\0", 2),
         (0, b"scenario", b"\0", 0),
-        (2, b"{", b"\0", 2),
-        (2, b'"commands":[', b'"commands":[7,', 1),
+        (1, b"{", b"\0", 2),
+        (1, b'"commands":[', b'"commands":[7,', 1),
         (0, b'"rules_version":', b'"rules_version":9', 0),
     ],
 )

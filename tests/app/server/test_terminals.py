@@ -44,9 +44,9 @@ OWN = Address(b"\1" * 20)
 async def joined(host: SessionHost, access: Authenticator) -> AsyncIterator[Joined]:
     """Maya's terminal, connected to a local server. Ana has the first node."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        server = Server(build_api(host, access, {"127.0.0.1"}))
-        tasks = [asyncio.create_task(coroutine) for coroutine in (server.serve([listener]), host.run())]
         room = Classroom(host, access)
+        server = Server(build_api(host, access, {"127.0.0.1"}, room=room))
+        tasks = [asyncio.create_task(coroutine) for coroutine in (server.serve([listener]), host.run())]
         await room.members.join(room.codes.compute(), "Ana")
         node = await room.members.join(room.codes.compute(), "Maya", OWN)
         url = f"ws://127.0.0.1:{listener.getsockname()[1]}/api/v1/class/run"

@@ -9,7 +9,7 @@ from app.run.classes.rounds import Answer, Round
 from app.run.classes.students import Removal, Student
 from tests.helpers.class_records import build_record
 
-ANA = Student("a", "Ana", "Ana", b"a", node=3, seated_ms=1)
+ANA = Student("a", "Ana", "Ana", b"a", node=3, joined_ms=1)
 QUIZ = Round("Why?", ("yes", "no"), id="q", asked_ms=2, is_poll=False)
 
 
@@ -74,15 +74,15 @@ def test_votes_that_were_anonymous_until_the_reveal_count_once():
     ]
 
 
-@pytest.mark.parametrize(("revealed_ms", "votes"), [(4, {"a": 0}), (6, {})])
-def test_a_removal_drops_a_vote_only_if_the_round_was_still_open(revealed_ms, votes):
-    answered = {"answers": (Answer("a", 0, 3),), "right": 0, "revealed_ms": revealed_ms}
+@pytest.mark.parametrize(("closed_ms", "votes"), [(4, {"a": 0}), (6, {})])
+def test_a_removal_drops_a_vote_only_if_the_round_was_still_open(closed_ms, votes):
+    answered = {"answers": (Answer("a", 0, 3),), "right": 0, "revealed_ms": 9, "closed_ms": closed_ms}
     assert [asked.list_votes() for asked in merge_rounds(answered, {"answers": (Answer("a", None, 5),)})] == 2 * [votes]
 
 
 def test_a_later_return_elsewhere_undoes_neither_a_ban_nor_a_rename():
-    banned = replace(ANA, name="Anita", named_ms=2, node=None, seated_ms=3, removals={3: Removal.BANNED})
-    returned = replace(ANA, seated_ms=9, removals={5: Removal.RETURNED})
+    banned = replace(ANA, name="Anita", named_ms=2, node=None, left_ms=3, removals={3: Removal.BANNED})
+    returned = replace(ANA, joined_ms=9, removals={5: Removal.RETURNED})
     for merged in merge_both_ways({"students": (banned,)}, {"students": (returned,)}):
         assert [(student.name, student.status, student.node) for student in merged.students] == [
             ("Anita", "banned", None)
@@ -112,3 +112,10 @@ def test_each_setting_takes_its_later_edit_and_revoked_codes_stay_revoked():
         {"parts": {"controls": other}, "settings_ms": {"name": 5, "is_locked": 6}},
     ):
         assert merged.controls == {"name": "9A", "is_locked": True, "own_code_changes": {"Ana": 2, "Ben": 1}}
+
+
+@pytest.mark.parametrize(("key", "network"), [("school-class", "home"), ("school", "school")])
+def test_a_merged_copy_replaces_the_network_only_if_no_payments_stay_behind(key, network):
+    school = ClassRecord(network="school", sittings={key: 1})
+    home = merge(ClassRecord(network="home", sittings={"home": 1}), school)
+    assert (home.network, merge(school, home).network) == ("home", network)
