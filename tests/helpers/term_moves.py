@@ -106,6 +106,9 @@ def _iter_step_moves(sheet: ScoreSheet) -> Iterator[str]:
 
 
 def _iter_imports(kind: str, here: ScoreSheet, file: ScoreSheet) -> Iterator[str]:
+    shares_open_step = any(one.step and one.stage.step in other.rounds for one, other in ((here, file), (file, here)))
+    if shares_open_step and here.have_both_changed(file):
+        return  # the manual says to finish a vote first
     yield kind
     if here.have_both_changed(file):
         yield from (f"{kind} here", f"{kind} file")

@@ -16,6 +16,7 @@ import pytest_asyncio
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
+from app.run.classes.students import Removal
 from app.server.api import Server, build_api
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
@@ -40,11 +41,15 @@ PASSWORD = "violet tractor 81"
 OWN = Address(b"\1" * 20)
 
 
+@pytest.fixture
+def room(host: SessionHost, access: Authenticator) -> Classroom:
+    return Classroom(host, access)
+
+
 @pytest_asyncio.fixture
-async def joined(host: SessionHost, access: Authenticator) -> AsyncIterator[Joined]:
+async def joined(host: SessionHost, room: Classroom, access: Authenticator) -> AsyncIterator[Joined]:
     """Maya's terminal, connected to a local server. Ana has the first node."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        room = Classroom(host, access)
         server = Server(build_api(host, access, {"127.0.0.1"}, room=room))
         tasks = [asyncio.create_task(coroutine) for coroutine in (server.serve([listener]), host.run())]
         await room.members.join(room.codes.compute(), "Ana")
@@ -139,13 +144,12 @@ async def test_a_terminal_strikes_in_a_war_game(host: SessionHost, joined: Joine
 
 
 async def test_a_terminal_pays_a_participant_who_has_just_joined(
-    host: SessionHost, access: Authenticator, joined: Joined, tmp_path: Path
+    host: SessionHost, room: Classroom, access: Authenticator, joined: Joined, tmp_path: Path
 ) -> None:
     joined.keystore = Keystore(tmp_path / "wallet.json", cost=CHEAPEST)
     own = joined.keystore.create(Secret(PHRASE), Secret(PASSWORD), label="Maya").address
     joined.wallets.unlock(Secret(PASSWORD))
     await host.submit(RequestCoins(1, own, 100 * COIN))
-    room = Classroom(host, access)
     async with joined.run_test(size=(80, 24)) as pilot:
         await wait_until(lambda: joined.session is not None and joined.session.now_us >= 5 * MINUTE)
         await pilot.press("3")
@@ -198,13 +202,14 @@ async def test_a_terminal_cannot_open_another_run_during_a_class(joined: Joined)
 
 
 @pytest.mark.usefixtures("first_edition")
-async def test_a_lesson_reserves_privileged_actions_for_the_teacher(host: SessionHost, joined: Joined) -> None:
+async def test_a_lesson_reserves_privileged_actions_for_the_teacher(
+    host: SessionHost, room: Classroom, joined: Joined
+) -> None:
     def is_shown(text: str) -> bool:
         column = joined.session and build_column(joined)
         return column is not None and text in column.plain
 
     async with joined.run_test(size=(80, 24)):
-        room = Classroom(host, Authenticator(b"s" * 32))
         await start_lesson(room, "forks")
         await wait_until(lambda: is_shown("Press z: your node finds a block. Two of you must do it."))
         await start_lesson(room, "partition")
@@ -213,13 +218,14 @@ async def test_a_lesson_reserves_privileged_actions_for_the_teacher(host: Sessio
         await wait_until(lambda: any("can't add blocks yourself" in notice for notice in joined.notices))
 
 
-async def test_a_terminal_follows_the_decisions_of_the_class(host: SessionHost, joined: Joined) -> None:
+async def test_a_terminal_follows_the_decisions_of_the_class(
+    host: SessionHost, room: Classroom, joined: Joined
+) -> None:
     def is_shown(text: str) -> bool:
         column = joined.session and build_column(joined)
         return column is not None and text in column.plain
 
     async with joined.run_test(size=(80, 24)):
-        room = Classroom(host, Authenticator(b"s" * 32))
         await start_lesson(room, "money")
         first, second, *_ = room.get_progress().lesson.step
         await wait_until(lambda: is_shown(first.task))
@@ -239,9 +245,8 @@ async def test_a_terminal_gets_the_teachers_caption_but_not_its_note(host: Sessi
 
 
 async def test_a_terminal_shares_a_node_in_a_lesson_that_has_too_few(
-    host: SessionHost, access: Authenticator, joined: Joined
+    host: SessionHost, room: Classroom, access: Authenticator, joined: Joined
 ) -> None:
-    room = Classroom(host, access)
     node = await room.members.join(room.codes.compute(), "Ben")
     token = access.issue("participant", room.members.get_ticket(node))
     last = Joined(await asyncio.to_thread(Connection, joined._connection._url, token), node)
@@ -258,13 +263,12 @@ async def test_a_terminal_shares_a_node_in_a_lesson_that_has_too_few(
 
 
 async def test_a_classmates_payment_does_not_complete_a_terminals_step(
-    host: SessionHost, access: Authenticator, joined: Joined
+    host: SessionHost, room: Classroom, access: Authenticator, joined: Joined
 ) -> None:
     def run_on() -> None:
         host.session.simulation.run_until(TimeUs(host.now_us + 3 * MINUTE))
         host.session.go_live()
 
-    room = Classroom(host, access)
     await start_lesson(room, "your-first-payment")
     run_on()
     await pay(room, 0, "Maya", "5")
@@ -278,19 +282,20 @@ async def test_a_classmates_payment_does_not_complete_a_terminals_step(
         assert len(progress.reached) == 1, "only her first coins have arrived"
 
 
-async def test_a_terminal_reports_that_the_teacher_removed_its_user(host: SessionHost, joined: Joined) -> None:
+async def test_a_terminal_reports_that_the_teacher_removed_its_user(
+    host: SessionHost, room: Classroom, joined: Joined
+) -> None:
     async with joined.run_test(size=(80, 24)):
         await wait_until(lambda: shows(joined, "live"))
-        await Classroom(host, Authenticator(b"s" * 32)).remove(joined.own_node)
+        await room.unseat(joined.own_node, Removal.MAY_RETURN)
         await wait_until(lambda: shows(joined, "no class", "You are no longer in this class."))
 
 
-async def test_a_terminal_rewinds_with_the_class(host: SessionHost, joined: Joined) -> None:
+async def test_a_terminal_rewinds_with_the_class(host: SessionHost, room: Classroom, joined: Joined) -> None:
     async with joined.run_test(size=(80, 24)):
         await wait_until(lambda: joined.session is not None and joined.session.now_us >= 5 * MINUTE)
         host.session.is_playing = False
         left = host.now_us
-        room = Classroom(host, Authenticator(b"s" * 32))
         await room.go_back(MINUTE)
         assert host.now_us == left - MINUTE
         await wait_until(lambda: joined.session is not None and joined.session.now_us < 5 * MINUTE)
@@ -301,9 +306,8 @@ async def test_a_terminal_rewinds_with_the_class(host: SessionHost, joined: Join
 
 
 async def test_a_terminal_reconnects_to_a_restarted_server(
-    host: SessionHost, access: Authenticator, monkeypatch: pytest.MonkeyPatch
+    host: SessionHost, room: Classroom, access: Authenticator, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    room = Classroom(host, access)
     node = await room.members.join(room.codes.compute(), "Maya", OWN)
     clock = asyncio.create_task(host.run())
     listener = socket.create_server(("127.0.0.1", 0))

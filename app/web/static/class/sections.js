@@ -34,7 +34,7 @@ export function ClassQuestion(seen, props, ...children) {
   let time = "";
   if (left !== null) time = left ? ` ${plural(left, "second")} left.` : " Time is up.";
   const state = h("p", { id: "voted", class: "weak" }, `${describeTurnout(voted, seen)}${time} ${reveal}`);
-  return Question({ ...question, id: "question", ...props }, state, children);
+  return Question({ ...question, id: undefined, ...props }, state, children); // a round's id is no element's
 }
 
 export function describeFaults(faults, limit = MAX_FAULTS) {
