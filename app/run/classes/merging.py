@@ -85,8 +85,7 @@ def _merge_ballots(leading: ClassRecord, other: ClassRecord, students: Sequence[
     """Return the part with the vote on the current step, which becomes a round only when it closes."""
     vote = read_step_vote(leading)
     theirs = read_step_vote(other)
-    is_same_vote = (leading.lesson, vote.number, vote.step) == (other.lesson, theirs.number, theirs.step)
-    ballots = theirs.ballots | vote.ballots if is_same_vote else vote.ballots
+    ballots = theirs.ballots | vote.ballots if vote.id == theirs.id else vote.ballots
     if not ballots:
         return {}
     enrolled = {student.id for student in students if student.is_enrolled}

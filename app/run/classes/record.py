@@ -122,8 +122,7 @@ def _differs_from_new(key: str, value: object) -> bool:
 class OpenVote(msgspec.Struct):
     """What merging needs of the vote on a lesson's current step (app/server/classroom/ballots.py)."""
 
-    number: int = 0
-    step: int = 0
+    id: str = ""
     ballots: dict[str, list[str]] = {}
 
 

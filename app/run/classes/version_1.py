@@ -57,6 +57,7 @@ class _FirstVote(msgspec.Struct):
 
 
 class _Vote(msgspec.Struct):
+    number: int = 0
     step: int = 0
     ballots: dict[int, list[str]] = {}
 
@@ -272,6 +273,7 @@ def _convert_parts(content: dict[str, Any], old: _Parts, voters: _Voters, round_
         parts["controls"] = _omit(parts["controls"], "left", "banned")
     if "lesson" in parts:
         vote = parts["lesson"].get("vote", {}) | {"ballots": voters.identify(old.lesson.vote.ballots)}
+        vote["id"] = name_part("vote", (old.lesson.vote.number, old.lesson.vote.step))
         parts["lesson"] = _omit(parts["lesson"], "first_votes") | {"vote": vote}
     if "stage" in parts:
         asked = {position: round_ids.get(number, "") for position, number in old.stage.questions.items()}

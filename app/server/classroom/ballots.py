@@ -39,6 +39,8 @@ class Candidate(NamedTuple):
 class StepVote(BaseModel):
     """One vote. Each new attempt at a step has another."""
 
+    id: str = ""
+    """Becomes that of its round, so that two computers that close this vote record the same round."""
     number: int = 0
     """Counts the votes of the class."""
     step: int = 0

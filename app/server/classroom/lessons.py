@@ -1,5 +1,6 @@
 """Follows the lesson that a class takes, if its run has one. steps.py starts and ends lessons."""
 
+import secrets
 from contextlib import suppress
 from typing import NamedTuple
 
@@ -74,7 +75,14 @@ class LessonNotes(BaseModel):
             self.left_votes[self.vote.step] = self.vote
         candidates = self.vote.candidates if self.vote.step == step and self.vote.is_played else kept.candidates
         number = self.vote.number + 1
-        self.vote = StepVote(number=number, step=step, ballots=kept.ballots, hands=kept.hands, candidates=candidates)
+        self.vote = StepVote(
+            id=secrets.token_hex(8),
+            number=number,
+            step=step,
+            ballots=kept.ballots,
+            hands=kept.hands,
+            candidates=candidates,
+        )
 
     def begin_lesson(self) -> None:
         """Forget what belongs to the lesson before."""

@@ -11,7 +11,6 @@ from app.course.gestures import list_figures
 from app.course.lesson import Step, Values
 from app.figures.model import Control, Drag
 from app.run.classes import rounds
-from app.run.work import name_part
 from app.server.classroom.ballots import Answer, Candidate, ClassChoice, StepVote, read_answer, to_entries
 from app.server.classroom.lettering import letter_candidates
 from app.server.classroom.progress import ClassProgress
@@ -108,8 +107,7 @@ def close_vote(room: Classroom, decision: Decision) -> None:
     step = f"{decision.progress.lesson.name} {vote.step}"
     teaching = room.host.session.tag.family
     earlier = room.questions.list_steps(step, teaching)
-    round_id = name_part("step", (teaching, step, vote.number))  # the same on two computers that close one vote
-    is_repeat = any(asked.answers and asked.id != round_id for asked in earlier)
+    is_repeat = any(asked.answers and asked.id != vote.id for asked in earlier)
     if is_repeat or any(vote.ballots.keys() <= asked.list_votes().keys() for asked in earlier):
         return  # nothing more can score, and judging may take seconds
     if (right := _find_right(decision)) is None:
@@ -120,7 +118,7 @@ def close_vote(room: Classroom, decision: Decision) -> None:
     judged = rounds.Round(
         ask=f"{decision.progress.lesson.title}, step {vote.step}",
         choices=rounds.VERDICTS,
-        id=round_id,
+        id=vote.id,
         right=0,
         answers=tuple(rounds.Answer(student, int(answer not in right)) for student, answer in vote.ballots.items()),
         hands=dict(hands),

@@ -211,6 +211,7 @@ async def test_a_lesson_reserves_privileged_actions_for_the_teacher(
 
     async with joined.run_test(size=(80, 24)):
         await start_lesson(room, "forks")
+        room.questions.close()
         await wait_until(lambda: is_shown("Press z: your node finds a block. Two of you must do it."))
         await start_lesson(room, "partition")
         await wait_until(lambda: is_shown("Your teacher chooses “partition half”."))
@@ -227,6 +228,7 @@ async def test_a_terminal_follows_the_decisions_of_the_class(
 
     async with joined.run_test(size=(80, 24)):
         await start_lesson(room, "money")
+        room.questions.close()
         first, second, *_ = room.get_progress().lesson.step
         await wait_until(lambda: is_shown(first.task))
         press_for_class(room, first.solution)

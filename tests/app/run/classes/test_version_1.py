@@ -27,7 +27,7 @@ def test_answers_go_to_the_students_who_are_present_or_have_left():
     assert (name_votes(record, step), step.count_votes()) == ({"Ben": 1, "Dara K": 0}, [3, 1])
     assert (record.question, record.left_s, record.parts["stage"]["questions"]) == (asked.id, 9, {"6": asked.id})
     students = {student.name: student for student in record.students}
-    assert record.parts["lesson"] == {"vote": {"step": 2, "ballots": {students["Ben"].id: ["7"]}}}
+    assert record.parts["lesson"]["vote"]["ballots"] == {students["Ben"].id: ["7"]}
     assert (students["Dara K"].status, students["Dara K"].device, students["Ben"].device) == ("left", "tablet", "phone")
 
 
