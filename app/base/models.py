@@ -285,6 +285,8 @@ class HeaderView(NamedTuple):
     """A shorter form of ``moment``, for narrow screens."""
     run: str = ""
     """The name of the open run."""
+    futures: tuple[str, ...] = ()
+    """The names of its open futures, from which a shortened name has to differ."""
 
 
 class Invitation(NamedTuple):

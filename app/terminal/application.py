@@ -324,6 +324,7 @@ class ChainroomApp(NavigableProgram):
             reminder = build_reminder(session)
         bars = build_bars(
             session,
+            self.futures,
             is_presenting=self.is_presenting,
             is_taught=lesson is not None,
             name_way=partial(describe_way, self),

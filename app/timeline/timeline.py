@@ -1,7 +1,7 @@
 """Content of the header and the transport bar: run, cursor position and timeline marks."""
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Final, NamedTuple
 
 from app.base.formatting import format_clock
@@ -135,13 +135,20 @@ def build_transport(session: Session) -> TransportView:
     )
 
 
-def build_bars(session: Session, *, is_presenting: bool, is_taught: bool, name_way: Callable[[str], str]) -> Bars:
+def build_bars(
+    session: Session,
+    futures: Iterable[Session] = (),
+    *,
+    is_presenting: bool,
+    is_taught: bool,
+    name_way: Callable[[str], str],
+) -> Bars:
     """Return the header, the transport bar and the captions."""
     caption = build_view(session, is_presenting=is_presenting, is_taught=is_taught, name_way=name_way)
-    return Bars(build_header(session), build_transport(session), caption)
+    return Bars(build_header(session, futures), build_transport(session), caption)
 
 
-def build_header(session: Session) -> HeaderView:
+def build_header(session: Session, futures: Iterable[Session] = ()) -> HeaderView:
     """Return the content of the header."""
     world = session.simulation.world
     at_us = session.cursor_us
@@ -158,6 +165,7 @@ def build_header(session: Session) -> HeaderView:
         state=get_state(session),
         is_replay=session.replay is not None,
         run=name_run(session),
+        futures=tuple(map(name_run, futures)),
     )
 
 

@@ -3,18 +3,15 @@
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
-from app.base.formatting import format_clock, format_coins
+from app.base.formatting import format_clock
 from app.run.blocks.known_chain import KnownChain
 from app.run.commands.command_words import describe_recorded
 from app.run.names import name_run
 from app.run.session import Session
 from chain.simulation.history import SHORT_DIGEST_BYTES
-from chain.simulation.joining import Joining
 from chain.simulation.report import compute_report
-from chain.units import Address, TimeUs
+from chain.units import TimeUs
 
-MAX_ACCOUNTS = 12
-"""Maximum number of accounts shown, those with the largest differences first."""
 LABELS = {
     "blocks.canonical": "height",
     "blocks.stale": "stale blocks",
@@ -68,12 +65,11 @@ def _find_reasons(sessions: Iterable[Session], start: int) -> Iterator[tuple[int
             )
 
 
-def compare(futures: tuple[Session, Session], accounts: Iterable[tuple[str, Address]]) -> list[tuple[str, ...]]:
-    """Return the differences as rows: a label and the value in each future."""
+def compare(futures: tuple[Session, Session]) -> list[tuple[str, ...]]:
+    """Return the differences between the networks as rows: a label and the value in each future."""
     reports = [_measure(future) for future in futures]
     rows = [("time", *(format_clock(future.now_us) for future in futures))]
     rows += [(label, *(_show(report.get(key)) for report in reports)) for key, label in LABELS.items()]
-    rows += _compare_balances(futures, accounts)
     return [(label, one, other) for label, one, other in rows if one != other or label in ("time", "height")]
 
 
@@ -85,23 +81,6 @@ def _measure(future: Session) -> dict[str, Any]:
     statuses = [chain.get_status(world.tree.records[index]) for index in chain.contending]
     report["blocks.stale"] -= statuses.count("undecided")
     return report
-
-
-def _compare_balances(
-    futures: tuple[Session, Session], accounts: Iterable[tuple[str, Address]]
-) -> list[tuple[str, ...]]:
-    """Return rows for the accounts whose balances differ the most."""
-    worlds = [future.simulation.world for future in futures]
-    one, other = (world.ledger.state(Joining(world).get_head().hash) for world in worlds)
-    balances = [
-        (name, one.get_account(address).balance, other.get_account(address).balance) for name, address in accounts
-    ]
-    balances.sort(key=lambda row: -abs(row[1] - row[2]))
-    ledger = worlds[0].setup.ledger
-    return [
-        (name, format_coins(first, ledger), format_coins(second, ledger))
-        for name, first, second in balances[:MAX_ACCOUNTS]
-    ]
 
 
 def _flatten(report: dict[str, Any], prefix: str = "") -> dict[str, Any]:

@@ -2,12 +2,17 @@
 
 from typing import Final
 
+from rich.cells import cell_len
+
 from app.base.background import run_beside
 from app.base.formatting import format_clock, format_span
 from app.base.models import WorkView
+from app.base.short_names import shorten_name
 from app.base.storage.errors import MissingFile
 from app.base.storage.saves import Saves
+from app.base.text import clean, fit
 from app.run.blocks.index import get_index
+from app.run.futures.balances import compare_balances
 from app.run.futures.branches import compare, find_parting
 from app.run.names import name_run
 from app.run.saves.last_run import continue_state
@@ -23,8 +28,8 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 
 FUTURE: Final = "future"
 """The kind of a source that leads to a future. Its name is that future's key in the list of runs."""
-MAX_SEARCHED: Final = 1_000
-"""Maximum number of accounts compared."""
+LABEL_CELLS: Final = 24
+VALUE_CELLS: Final = 19
 
 
 async def _open_future(app: WalletProgram, key: str) -> Session | None:
@@ -74,9 +79,26 @@ async def compare_future(app: WalletProgram, key: str) -> None:
     if ahead_us := abs(one.now_us - other.now_us):
         late = name_run(min(one, other, key=lambda session: session.now_us))
         lead += f" To compare like with like, let “{late}” run for another {format_span(ahead_us)} first."
-    found = get_holders(app, one.simulation.world).search("", MAX_SEARCHED)
-    accounts = [(holder.name, address) for address, holder in found]
-    rows = [("", "on screen", "the other"), *compare((one, other), accounts)]
-    text = "\n".join(f"{label[:20]:<20}  {left[:21]:>21}  {right[:21]:>21}" for label, left, right in rows)
+    futures = one, other
+    balances = compare_balances(futures, get_holders(app, app.world), app.own_addresses)
+    names = [clean(name_run(future)) for future in futures]
+    rows = [
+        ("", "on screen", "the other"),
+        ("", *(shorten_name(name, VALUE_CELLS, names) for name in names)),
+        *balances.leading,
+        *compare(futures),
+        *balances.rest,
+    ]
     lead = f"The other one is “{name_run(other)}”. {lead}"
-    app.push_screen(TextDialog("Two futures", lead, text, file_name="futures.txt"))
+    app.push_screen(TextDialog("Two futures", lead, _format_table(rows), file_name="futures.txt"))
+
+
+def _format_table(rows: list[tuple[str, ...]]) -> str:
+    """Return rows in columns. Labels may be shortened, but values never are."""
+    labels = [row[0] for row in rows]
+    lines = []
+    for label, *values in rows:
+        cells = [fit(shorten_name(label, LABEL_CELLS, labels), LABEL_CELLS)]
+        cells += [fit(value, max(VALUE_CELLS, cell_len(value)), "right") for value in values]
+        lines.append("  ".join(cells))
+    return "\n".join(lines)

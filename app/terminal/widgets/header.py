@@ -10,7 +10,8 @@ from textual.reactive import reactive
 
 from app.base.glyphs import FINAL, HEADS, OFFLINE, WAITING
 from app.base.models import HeaderView
-from app.base.text import clean, cut
+from app.base.short_names import shorten_name
+from app.base.text import clean
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 
 _NARROW: Final = 100
@@ -68,7 +69,8 @@ class HeaderBar(CanvasWidget):
         if view.run and canvas.width >= _NARROWEST:
             run_cells = max(_LEAST_RUN_CELLS, min(_RUN_CELLS, room - self._measure_least()))
             x_before = x
-            x = canvas.put(x, 0, cut(clean(view.run), run_cells), "strong") + 2
+            run = shorten_name(clean(view.run), run_cells, [clean(name) for name in view.futures])
+            x = canvas.put(x, 0, run, "strong") + 2
             room -= x - x_before
         heights, first = self._choose_words(room, is_narrow=canvas.width < _NARROW)
         parts.append((heights, "final"))

@@ -2,6 +2,8 @@
 
 from textual.widgets import TextArea
 
+from app.run.address_holders import Holders
+from app.run.futures.balances import compare_balances
 from app.run.futures.branches import compare, find_parting
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
@@ -36,8 +38,9 @@ async def test_both_futures_are_kept_and_can_be_compared(start_still):
         parting = find_parting(first, second)
         assert parting.time_us == 60 * SECOND
         assert "n04" in parting.reason
-        assert compare((first, second), ())[0] == ("time", "00:02:00.000", "00:01:30.000")
-        accounts = [(str(number), address) for number, address in enumerate(second.simulation.world.setup.allocations)]
+        assert compare((first, second))[0] == ("time", "00:02:00.000", "00:01:30.000")
+        holders = Holders(second.simulation.world)
+        accounts = [(holder.name, address) for address, holder in holders.search("", 1000)]
         states = [
             session.simulation.world.ledger.state(session.simulation.world.get_canonical().hash)
             for session in (first, second)
@@ -47,7 +50,7 @@ async def test_both_futures_are_kept_and_can_be_compared(start_still):
             for name, key in accounts
             for one, other in [[s.get_account(key).balance for s in states]]
         }
-        listed = [gaps[row[0]] for row in compare((first, second), accounts) if row[0] in gaps]
+        listed = [gaps[row[0]] for row in compare_balances((first, second), holders, ()).rest]
         assert listed == sorted(gaps.values(), reverse=True)[: len(listed)], "those that differ most come first"
         assert len(listed) > 1
 
@@ -96,4 +99,4 @@ def test_a_branch_that_nodes_follow_is_not_counted_as_stale():
     healed.submit(Heal())
     for run in (split, healed):
         run.run_until("20s")
-    assert ("stale blocks", "0", "1") in compare((Session(split), Session(healed)), ())
+    assert ("stale blocks", "0", "1") in compare((Session(split), Session(healed)))
