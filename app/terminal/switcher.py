@@ -113,17 +113,18 @@ class Switcher:
         """Build a future and enter it, unless the user cancels or has gone elsewhere. Return whether it is open."""
         app = self._app
         session = app.run_shown
-        try:
-            with self._clock.paused(), app.waits.begin(WorkView(f"Going back to {_name_moment(at_us)}")) as wait:
-                await run_beside(session.settle)
-                run = await run_beside(build, wait.report)
-                await run_beside(get_index, run.world)
-                wait.report(1)
-        except Cancelled:
-            app.show_notice(BRANCH_CANCELLED)
-            return False
-        if session is app.session and is_wanted():
-            await self._autosave.save_future()
+        with self._clock.paused():  # also while saving, so that only the user can move the cursor
+            try:
+                with app.waits.begin(WorkView(f"Going back to {_name_moment(at_us)}")) as wait:
+                    await run_beside(session.settle)
+                    run = await run_beside(build, wait.report)
+                    await run_beside(get_index, run.world)
+                    wait.report(1)
+            except Cancelled:
+                app.show_notice(BRANCH_CANCELLED)
+                return False
+            if session is app.session and is_wanted():
+                await self._autosave.save_future()
         if session is not app.session or not is_wanted():
             way = describe_way(app, "run.branch")
             app.show_notice(f"There is no branch, because you went to another moment. Press {way} to branch here.")
