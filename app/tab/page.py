@@ -9,8 +9,9 @@ from typing import Any, Final
 from app.base.formatting import to_sentence
 from app.course.catalogue import SLOW_LESSON
 from app.run.advice import explain_mistake
+from app.run.playback import SLICE_S
 from app.run.saves.last_run import save_killed
-from app.run.session import SLICE_S, Session
+from app.run.session import Session
 from app.tab.bridge import open_saves, send
 from app.tab.loop import finish_in_turns
 from app.web.hosted import HostedLesson

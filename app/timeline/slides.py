@@ -17,7 +17,8 @@ from msgspec.structs import replace
 
 from app.base.storage.accounts import WalletAccount
 from app.run.lesson_records import read_record
-from app.run.session import FOUND, LONGEST_TICK_S, SPEEDS, Session
+from app.run.playback import LONGEST_TICK_S
+from app.run.session import FOUND, SPEEDS, Session
 from app.timeline.locations import LOCATION, read_account, read_location
 from chain.replay import Bookmark
 from chain.units import SECOND

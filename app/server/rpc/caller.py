@@ -18,7 +18,8 @@ from app.run.blocks.heads import get_node_tip
 from app.run.destroying import Request
 from app.run.engine_thread import run_in_turns
 from app.run.faults.liveness import get_interval_us
-from app.run.session import SLICE_EVENTS, Session
+from app.run.playback import SLICE_EVENTS
+from app.run.session import Session
 from app.server.authentication import Authenticator, Grant
 from app.server.host import SessionHost
 from app.server.rpc.chain_reader import ChainReader

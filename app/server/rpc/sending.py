@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from app.run.payments.fee_estimates import compute_fees
 from app.run.payments.signing import sign
-from app.run.session import HEAVY_GAS
+from app.run.workload import HEAVY_GAS
 from app.server.rpc.caller import Caller
 from app.server.rpc.calls import NEXT, build_message, estimate, find_type, identify, open_call
 from app.server.rpc.chain_reader import ChainReader

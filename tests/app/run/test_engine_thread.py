@@ -3,7 +3,8 @@
 import pytest
 
 from app.run.engine_thread import Job
-from app.run.session import HEAVY_GAS, Session
+from app.run.session import Session
+from app.run.workload import HEAVY_GAS
 from chain.contracts.evm import Account, Context, MemoryHost, Message, execute_message
 from chain.contracts.evm.blake2 import compress_plainly
 from chain.errors import CommandRefused

@@ -91,7 +91,7 @@ def test_pauses_before_an_event_that_fails(
     session = build_session("classroom", 7, None)
     session.submit(StopNode(3))
     if in_thread:
-        monkeypatch.setattr("app.run.session.HEAVY_GAS", -1)
+        monkeypatch.setattr("app.run.workload.HEAVY_GAS", -1)
         ticks = count()
         session.clock = lambda: next(ticks) / 250  # each turn ends at the first opportunity
     play(session)

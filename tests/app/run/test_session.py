@@ -168,7 +168,7 @@ def test_pending_payments_are_not_counted_again_in_every_tick(monkeypatch: pytes
     """With 25 000 pending payments, the clock would otherwise stand still."""
     session = start()
     counted = []
-    monkeypatch.setattr("app.run.session.runs_code", counted.append)
+    monkeypatch.setattr("app.run.workload.runs_code", counted.append)
     session.submit(c.SetTraffic(20_000))
     play(session, 2 * MINUTE)
     world = session.simulation.world
@@ -204,8 +204,8 @@ async def test_a_slow_page_leaves_time_for_the_run(monkeypatch: pytest.MonkeyPat
 def test_a_command_that_takes_long_is_not_given_the_result_of_the_one_before(monkeypatch: pytest.MonkeyPatch) -> None:
     session = Session(build(read_shipped_scenario("classroom"), 7))
     monkeypatch.setattr(Session, "_is_heavy", lambda _: True)
-    monkeypatch.setattr("app.run.session.Job.go_on", lambda *_: False)
+    monkeypatch.setattr("app.run.playback.Job.go_on", lambda *_: False)
     paid = session.submit(c.RequestCoins(0, Address(bytes(20)), COIN))
     assert session.simulation.world.transactions.get(paid) is not None
-    monkeypatch.setattr("app.run.session.Job.__init__", lambda *_: None)
+    monkeypatch.setattr("app.run.playback.Job.__init__", lambda *_: None)
     assert session.submit(c.MineBlock(0)) == b""

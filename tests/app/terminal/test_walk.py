@@ -72,7 +72,8 @@ def short_work(monkeypatch, tmp_path):
     monkeypatch.setattr(futures, "SIZE_BLOCKS", 5)
     monkeypatch.setattr("app.terminal.views.lab.lab.DEFAULT_SPAN", "20s")
     for name in ("SLICE_S", "AHEAD_S", "GUIDED_S", "CATCH_UP_S"):
-        monkeypatch.setattr(f"app.run.session.{name}", 3600)
+        monkeypatch.setattr(f"app.run.playback.{name}", 3600)
+    monkeypatch.setattr("app.run.session.SLICE_S", 3600)
     monkeypatch.chdir(tmp_path)  # for the files that a key writes
 
 

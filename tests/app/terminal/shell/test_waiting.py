@@ -27,7 +27,7 @@ VIEWS = ("network",)
 
 @pytest.fixture(autouse=True)
 def compute_slowly(monkeypatch):
-    monkeypatch.setattr("app.run.session.CATCH_UP_S", 0)
+    monkeypatch.setattr("app.run.playback.CATCH_UP_S", 0)
     monkeypatch.setattr("app.terminal.shell.waiting.SHOW_EVERY_S", 0.05)
 
 

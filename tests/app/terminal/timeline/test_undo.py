@@ -231,7 +231,7 @@ async def test_the_menu_finds_time_travel_before_faults_and_attacks(home):
 
 
 async def test_a_page_forgets_what_it_has_read_while_a_branch_was_being_computed(home, monkeypatch):
-    monkeypatch.setattr("app.run.session.CATCH_UP_S", 0.0)
+    monkeypatch.setattr("app.run.playback.CATCH_UP_S", 0.0)
     async with play_with_coins(home, scenario="sandbox") as player:
         await player.pay("Omar", "50")
         await player.press("enter")
