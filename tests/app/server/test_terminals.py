@@ -214,6 +214,7 @@ async def test_a_lesson_reserves_privileged_actions_for_the_teacher(
         room.questions.close()
         await wait_until(lambda: is_shown("Press z: your node finds a block. Two of you must do it."))
         await start_lesson(room, "partition")
+        room.questions.close()
         await wait_until(lambda: is_shown("Your teacher chooses “partition half”."))
         joined.submit(MineBlock(joined.own_node))
         await wait_until(lambda: any("can't add blocks yourself" in notice for notice in joined.notices))
