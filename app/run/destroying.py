@@ -26,6 +26,7 @@ from chain.replay import read
 
 if TYPE_CHECKING:
     from app.base.storage.keystore import Keystore
+    from app.base.storage.wallet_files import WalletSummary
 
 
 class Request(Enum):
@@ -129,9 +130,15 @@ def write_file(path: Path, data: bytes, request: Request | None, mode: int = SHA
     (write_whole if is_replaced else write_new)(path, data, mode=mode)
 
 
-def erase_wallet(keystore: "Keystore") -> None:
-    """Delete a wallet after ``Request.DELETE``. Raises MissingFile, StorageError."""
-    keystore.delete()
+def erase_wallet(keystore: "Keystore", confirmed: "WalletSummary") -> None:
+    """Delete the wallet that the user has confirmed, unless it has changed since. Raises StorageError."""
+    from app.base.storage.wallet_files import read_summary  # slow import
+
+    keystore = keystore.at(confirmed.path)
+    with keystore.hold():
+        if read_summary(keystore) != confirmed:
+            raise StorageError(f"Another program has changed the wallet “{confirmed.name}”. Nothing was deleted.")
+        keystore.delete()
 
 
 def erase_file(path: Path, on_notice: Notice = log_notice) -> None:

@@ -37,6 +37,7 @@ from app.base.storage.database import (
     change_database,
     delete_database,
     get_document,
+    hold_file,
     log_notice,
     open_tables,
     parse_tables,
@@ -196,6 +197,10 @@ class Keystore:
         name = check_label(name)
         with self._change() as database:
             put_document(database, "about", {"name": name})
+
+    def hold(self) -> contextlib.AbstractContextManager[None]:
+        """Keep others from changing the file before it is deleted. A link needs no lock, because its target stays."""
+        return contextlib.nullcontext() if self.path.is_symlink() else hold_file(self.path)
 
     def delete(self) -> None:
         """Delete the file and its backup. Raises MissingFile, StorageError."""

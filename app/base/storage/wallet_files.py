@@ -34,7 +34,7 @@ class WalletSummary(NamedTuple):
 def list_wallets(keystore: Keystore) -> tuple[WalletSummary, ...]:
     """Return all wallets in the keystore's folder, by number."""
     folder = keystore.path.parent
-    return tuple(_read_entry(keystore.at(folder / name), _get_number(name)) for name in _find_files(folder))
+    return tuple(read_summary(keystore.at(folder / name)) for name in _find_files(folder))
 
 
 def name_twins(entries: Sequence[WalletSummary], path: Path) -> str:
@@ -87,7 +87,9 @@ def _get_number(name: str) -> int:
     return int(match[1] or 1) if match else 1
 
 
-def _read_entry(keystore: Keystore, number: int) -> WalletSummary:
+def read_summary(keystore: Keystore) -> WalletSummary:
+    """Return the summary of a wallet, readable or not."""
+    number = _get_number(keystore.path.name)
     default = "Wallet" if number == 1 else f"Wallet {number}"
     try:
         name, accounts = keystore.get_public()

@@ -65,7 +65,7 @@ def manage_wallets(choose: str | None, rename: str | None, delete: str | None, y
             )
         from app.run.destroying import erase_wallet  # slow import
 
-        erase_wallet(keystore.at(entry.path))
+        erase_wallet(keystore, entry)
         print_text(f"deleted {entry.name}")
     entries = list_wallets(keystore)
     fields = [

@@ -13,7 +13,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import make_directory
 from app.base.storage.errors import MissingFile, WeakPassword
 from app.base.storage.import_export import propose_path, read_path, read_text
-from app.base.storage.wallet_files import name_twins
+from app.base.storage.wallet_files import name_twins, read_summary
 from app.base.text import clean
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
@@ -179,11 +179,12 @@ def delete_wallet(app: WalletProgram) -> None:
     wallets = app.wallets
     if not wallets.keystore.exists():
         raise MissingFile("There is no wallet to delete.")
+    shown = read_summary(wallets.keystore)
 
     def delete(values: Values) -> None:
         if values["word"].lower() != DELETE_WORD:
             raise InvalidInput("confirmation", values["word"], f"the word {DELETE_WORD}, or esc to keep the wallet")
-        wallets.delete_wallet()
+        wallets.delete_wallet(shown)
         app.show_notice("The wallet is deleted.")
 
     lead = (

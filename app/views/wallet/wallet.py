@@ -267,11 +267,11 @@ class Wallets:
         self.keystore.rename(name)
         self.reload()
 
-    def delete_wallet(self) -> None:
+    def delete_wallet(self, confirmed: WalletSummary) -> None:
         """Delete the wallet's file and backup, then switch to another wallet if there is one. Raises StorageError."""
         from app.run.destroying import erase_wallet  # slow import
 
-        erase_wallet(self.keystore)
+        erase_wallet(self.keystore, confirmed)
         rest = self.list_wallets()
         self._open_keystore(self.keystore.at(rest[0].path if rest else get_free_path(self.keystore)))
 

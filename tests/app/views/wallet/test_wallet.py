@@ -9,6 +9,7 @@ from app.base.storage.encryption import CHEAPEST
 from app.base.storage.errors import StorageError, WalletLocked, WeakPassword, WrongPassword
 from app.base.storage.keystore import Keystore
 from app.base.storage.settings import Settings
+from app.base.storage.wallet_files import read_summary
 from app.views.wallet.wallet import Wallets, build_new_phrase, choose_word_positions
 from chain.errors import InvalidAddress, InvalidInput
 from chain.units import NodeId
@@ -92,10 +93,10 @@ def test_a_second_wallet_is_stored_beside_the_first(wallets: Wallets, tmp_path: 
     wallets.rename_wallet("Home")
     with pytest.raises(InvalidInput, match="no other wallet"):
         wallets.rename_wallet("Work")
-    wallets.delete_wallet()
+    wallets.delete_wallet(read_summary(wallets.keystore))
     assert [entry.name for entry in wallets.list_wallets()] == ["Work"]
     assert wallets.accounts == (new,)
-    wallets.delete_wallet()
+    wallets.delete_wallet(read_summary(wallets.keystore))
     assert not wallets.exists
 
 
