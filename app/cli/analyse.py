@@ -17,7 +17,7 @@ from app.cli.root import cli
 from app.cli.run import reopen
 from app.cli.scenario_options import scenario_options
 from app.cli.sources import ignore_protocol, is_scenario, read_scenario, refuse_changes, run_to
-from app.cli.wallet import open_keystore
+from app.cli.wallet import find_account, open_keystore
 from app.run.csv_export import build_csv, make_harmless
 from app.run.faults.verdict_words import describe_failures
 from app.views.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
@@ -117,7 +117,7 @@ def analyse(
 def _find_owner(address: str) -> Address:
     if is_address(address):
         return decode_address(address)
-    return open_keystore().get_account(address).address
+    return find_account(open_keystore(), address).address
 
 
 def _open_run(run: str, settings: tuple[str, ...]) -> Simulation:

@@ -7,6 +7,7 @@ is the first line, before any other input.
 import functools
 import os
 import sys
+import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -22,6 +23,8 @@ from chain.wallet.mnemonic import NO_PASSPHRASE
 from chain.wallet.secret import Secret
 
 LIMIT_BYTES = 4096
+PASTE_PAUSE_S = 0.3
+"""A pause of this length ends a pasted text."""
 
 
 class PasswordSource(NamedTuple):
@@ -90,6 +93,38 @@ def ask(what: str, *, instead: str, is_new: bool = False, is_hidden: bool = True
     if not sys.stdin.isatty():
         raise click.ClickException(f"Cannot ask for the {what.lower()} without a terminal. Use {instead}.")
     return Secret(click.prompt(what, hide_input=is_hidden, confirmation_prompt=is_new, err=True, type=str))
+
+
+def ask_lines(what: str, *, instead: str) -> Secret[str]:
+    """Prompt for a visible text. All lines of a paste are read, since the shell would run and record the rest."""
+    first = ask(what, is_hidden=False, instead=instead)
+    return Secret("\n".join((first.reveal(), *_read_pending_input().splitlines())))
+
+
+def _read_pending_input() -> str:
+    """Return what the terminal sends until it pauses, including a last line without a line break."""
+    if sys.platform == "win32":
+        import msvcrt
+
+        text = ""
+        time.sleep(PASTE_PAUSE_S)
+        while msvcrt.kbhit():
+            text += msvcrt.getwch()
+        return text
+    import select
+    import termios
+    import tty
+
+    terminal = sys.stdin.fileno()
+    before = termios.tcgetattr(terminal)
+    data = b""
+    try:
+        tty.setcbreak(terminal, termios.TCSANOW)
+        while select.select([terminal], [], [], PASTE_PAUSE_S)[0] and (part := os.read(terminal, LIMIT_BYTES)):
+            data += part
+    finally:
+        termios.tcsetattr(terminal, termios.TCSAFLUSH, before)
+    return data.decode(sys.stdin.encoding, "replace")
 
 
 def read_line(what: str) -> Secret[str]:

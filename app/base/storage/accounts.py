@@ -97,6 +97,26 @@ def add_account(
     return _read_account(known.number, document)
 
 
+def match_accounts(accounts: list[WalletAccount], text: str) -> list[WalletAccount]:
+    """Return the accounts that have a typed number, label or address."""
+    return [
+        account
+        for account in accounts
+        if text.strip() in (str(account.number), account.label, account.address_text, account.address_text.lower())
+    ]
+
+
+def pick_account(accounts: list[WalletAccount], name: str | int) -> WalletAccount:
+    """Return the first account that a typed text matches. An integer never matches a label. Raises InvalidInput."""
+    if isinstance(name, int):
+        matches = [account for account in accounts if account.number == name]
+    else:
+        matches = match_accounts(accounts, name)
+    if not matches:
+        raise InvalidInput("account", name, ", ".join(f"{account.number} ({account.label})" for account in accounts))
+    return matches[0]
+
+
 def check_label_is_free(label: str, accounts: list[WalletAccount]) -> None:
     """Check that no other account has the label. Raises InvalidInput."""
     if any(account.label == label for account in accounts):

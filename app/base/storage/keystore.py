@@ -25,6 +25,7 @@ from app.base.storage.accounts import (
     add_account,
     check_label,
     check_label_is_free,
+    pick_account,
     read_accounts,
 )
 from app.base.storage.atomic import read_whole, write_new
@@ -51,8 +52,8 @@ from app.base.storage.encryption import MODERATE, Cost, check_vault, close_box, 
 from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, StorageError
 from app.base.storage.installation import name_program
 from app.base.storage.passwords import check_password
-from chain.errors import InvalidInput
 from chain.ledger.multisig import Policy, check_policy
+from chain.units import Address
 from chain.wallet.address import decode_address
 from chain.wallet.derivation import DEFAULT_PRESET, derive_key, get_path
 from chain.wallet.mnemonic import NO_PASSPHRASE, check_phrase, to_seed
@@ -60,6 +61,13 @@ from chain.wallet.secret import Secret
 
 WALLET: Final = FileKind("wallet", format=1, is_checked=True)
 IMPORT_LIMIT_BYTES: Final = 4 * 1024 * 1024
+
+
+class WalletReplaced(StorageError):
+    """A file no longer contains the wallet that the user selected."""
+
+    def __init__(self) -> None:
+        super().__init__("Another program has replaced or deleted this wallet. Nothing was changed.")
 
 
 class Keystore:
@@ -75,6 +83,8 @@ class Keystore:
         on_notice: Notice = log_notice,
     ) -> None:
         self.path = path
+        self.first_address: Address | None = None
+        """Identifies the wallet's keys. If it is set, using a file with other keys raises WalletReplaced."""
         self.cost = cost
         self.auto_lock_s = auto_lock_s
         self._clock = clock
@@ -117,13 +127,7 @@ class Keystore:
 
     def get_account(self, name: str | int) -> WalletAccount:
         """Return an account by number, label or address. Raises InvalidInput, MissingFile, StorageError."""
-        accounts = self.get_accounts()
-        for account in accounts:
-            address = account.address_text
-            if str(name).strip() in (str(account.number), account.label, address, address.lower()):
-                return account
-        allowed = ", ".join(f"{account.number} ({account.label})" for account in accounts)
-        raise InvalidInput("account", name, allowed)
+        return pick_account(self.get_accounts(), name)
 
     def unlock(self, password: Secret[str]) -> Unlocked:
         """Unlock the wallet. Raises WrongPassword, MissingFile, DamagedFile, StorageError."""
@@ -174,18 +178,13 @@ class Keystore:
         with self._change() as database:
             return add_account(database, label, policy.address, policy=policy)
 
-    def hide_account(self, number: int, *, is_hidden: bool) -> None:
+    def hide_account(self, account: WalletAccount, *, is_hidden: bool) -> None:
         """Hide an account from lists, or show it again. One must stay visible. Raises InvalidInput, StorageError."""
-        number = self.get_account(number).number
         with self._change() as database:
-            shown = [
-                account
-                for account in read_accounts(database, self.path)
-                if not account.is_hidden and account.number != number
-            ]
-            if is_hidden and not shown:
+            others = self._read_other_accounts(database, account)
+            if is_hidden and all(other.is_hidden for other in others):
                 raise StorageError("You cannot hide your only visible account.")
-            database.table("accounts").update({"hidden": is_hidden}, doc_ids=[number + 1])
+            database.table("accounts").update({"hidden": is_hidden}, doc_ids=[account.number + 1])
 
     def get_public(self) -> tuple[str, list[WalletAccount]]:
         """Return the wallet's name (empty if unset) and accounts in a single read. Raises MissingFile, StorageError."""
@@ -208,32 +207,34 @@ class Keystore:
             self._check_present()
         delete_database(self.path, self._on_notice)
 
-    def at(self, path: Path) -> "Keystore":
-        """Return a keystore for another file with the same options."""
+    def at(self, path: Path, first_address: Address | None = None) -> "Keystore":
+        """Return a keystore with the same options for a file. Without an address, it accepts any wallet there."""
         other = copy(self)
         other.path = path
+        other.first_address = first_address
         return other
 
-    def rename_account(self, number: int, label: str) -> None:
+    def rename_account(self, account: WalletAccount, label: str) -> None:
         """Rename an account. Raises InvalidInput, StorageError."""
         label = check_label(label)
-        number = self.get_account(number).number
         with self._change() as database:
-            check_label_is_free(label, [a for a in read_accounts(database, self.path) if a.number != number])
-            database.table("accounts").update({"label": label}, doc_ids=[number + 1])
+            check_label_is_free(label, self._read_other_accounts(database, account))
+            database.table("accounts").update({"label": label}, doc_ids=[account.number + 1])
 
     def export(self, target: Path) -> None:
         """Write an encrypted copy to a new file. Raises ExistingFile, StorageError."""
         write_new(target, write_tables(self._read().storage.read() or {}, WALLET))
 
-    def import_file(self, source: Path) -> list[WalletAccount]:
-        """Create the wallet from an exported copy. Return its accounts.
+    def import_file(self, source: Path, name: str = "") -> list[WalletAccount]:
+        """Create the wallet from an exported copy, optionally under a new name. Return its accounts.
 
         Raises MissingFile, DamagedFile, NewerFile, ExistingFile, StorageError, with no changes made.
         """
         tables, accounts = _read_copy(source)
         with self._make() as database:
             database.storage.write(tables)
+            if name:
+                put_document(database, "about", {"name": check_label(name)})
         return accounts
 
     @staticmethod
@@ -249,20 +250,40 @@ class Keystore:
     def replacing(self) -> "Iterator[Keystore]":
         """Yield a temporary keystore for creating a new wallet, which then replaces this one. The old file is kept."""
         if not self.exists():
-            yield self
+            yield self.at(self.path)
             return
+        if self.first_address is not None:
+            self._read()  # refuses a wallet that has taken its place
         new = self.at(self.path.resolve().with_name(f".{self.path.name}.{os.urandom(4).hex()}"))
         yield new
         self._on_notice(f"the previous wallet was kept as {replace_file(new.path, self.path, 'replaced')}")
 
     def _read(self) -> TinyDB:
         self._check_present()
-        return read_database(self.path, WALLET, self._on_notice)
+        database = read_database(self.path, WALLET, self._on_notice)
+        self._check_keys(database)
+        return database
+
+    def _check_keys(self, database: TinyDB) -> None:
+        if self.first_address is None:
+            return
+        accounts = read_accounts(database, self.path)
+        if not accounts or accounts[0].address != self.first_address:
+            raise WalletReplaced
+
+    def _read_other_accounts(self, database: TinyDB, selected: WalletAccount) -> list[WalletAccount]:
+        """Return all accounts but one. Raises WalletReplaced if the file no longer has that account."""
+        accounts = {account.number: account for account in read_accounts(database, self.path)}
+        stored = accounts.pop(selected.number, None)
+        if stored is None or stored.address != selected.address:
+            raise WalletReplaced
+        return list(accounts.values())
 
     @contextlib.contextmanager
     def _change(self, *, forget_previous: bool = False) -> Iterator[TinyDB]:
         self._check_present()
         with change_database(self.path, WALLET, on_notice=self._on_notice, forget_previous=forget_previous) as database:
+            self._check_keys(database)
             yield database
 
     @contextlib.contextmanager

@@ -1,15 +1,16 @@
 """``chainroom wallet``: shared functions and the table of its commands."""
 
 import math
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import click
 
-from app.base.storage.accounts import WalletAccount, write_policy
+from app.base.storage.accounts import WalletAccount, match_accounts, pick_account, write_policy
+from app.base.storage.installation import name_command
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_settings_file, get_wallet_file
 from app.base.storage.settings import Settings
-from app.base.storage.wallet_files import choose_path, find_wallet
+from app.base.storage.wallet_files import choose_path, find_wallet, list_quietly, name_for_command, name_wallet
 from app.cli.base import note
 from app.cli.root import cli
 
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
     from app.views.wallet.wallet import Wallets
 
 _WALLET = "chainroom.wallet"
+_KEYSTORE = "chainroom.keystore"
 LIMIT_BYTES = 4 * 1024 * 1024
 """Maximum size of a message, a payment to sign, or a list of payments."""
 COMMANDS = {
@@ -56,18 +58,69 @@ def wallet(ctx: click.Context, name: str | None) -> None:
     ctx.meta[_WALLET] = name
 
 
+def select_keystore() -> Keystore:
+    """Return the wallet given by ``--wallet``, or the selected one. It doesn't lock itself. Raises InvalidInput."""
+    first = Keystore(get_wallet_file(), auto_lock_s=math.inf, on_notice=note)
+    entries = list_quietly(first.path.parent)
+    name = _get_meta().get(_WALLET)
+    path = find_wallet(entries, name).path if name else choose_path(first.path.parent, open_settings())
+    return first.at(path, next((entry.first_address for entry in entries if entry.path == path), None))
+
+
 def open_keystore(*, must_exist: bool = False) -> Keystore:
-    """Return the wallet given by ``--wallet``, or the selected one. It doesn't lock itself. Raises InvalidInput.
+    """Select the wallet once for the whole command, and name it if there are several. Raises InvalidInput.
 
     With ``must_exist``, raises MissingFile, StorageError, so that nobody enters a password for a missing wallet.
     """
-    first = Keystore(get_wallet_file(), auto_lock_s=math.inf, on_notice=note)
-    ctx = click.get_current_context(silent=True)
-    name = ctx.meta.get(_WALLET) if ctx is not None else None
-    keystore = first.at(find_wallet(first, name).path if name else choose_path(first.path.parent, open_settings()))
+    meta = _get_meta()
+    if _KEYSTORE not in meta:
+        meta[_KEYSTORE] = select_keystore()
+        announce(meta[_KEYSTORE], "Using")
+    keystore: Keystore = meta[_KEYSTORE]
     if must_exist:
         keystore.get_accounts()
     return keystore
+
+
+def _get_meta() -> dict[str, Any]:
+    ctx = click.get_current_context(silent=True)
+    return {} if ctx is None else ctx.meta
+
+
+def name_among_several(keystore: Keystore) -> str:
+    """Return a wallet's listed name; empty if it is the only wallet."""
+    entries = list_quietly(keystore.path.parent)
+    names = (name_wallet(entries, entry) for entry in entries if entry.path == keystore.path)
+    return next(names, "") if len(entries) > 1 else ""
+
+
+def announce(keystore: Keystore, verb: str) -> None:
+    """Name the wallet if there are several. This goes to standard error, because scripts read standard output."""
+    if name := name_among_several(keystore):
+        note(f"{verb} the wallet “{name}”.")
+
+
+def suggest_command(keystore: Keystore, *words: str) -> str:
+    """Return a command that applies to this wallet, whichever one is selected."""
+    entries = list_quietly(keystore.path.parent)
+    entry = next((entry for entry in entries if entry.path == keystore.path), None)
+    if entry is not None and (len(entries) > 1 or _get_meta().get(_WALLET)):
+        return name_command("wallet", "--wallet", name_for_command(entries, entry), *words)
+    return name_command("wallet", *words)
+
+
+def find_account(keystore: Keystore, text: str | None) -> WalletAccount:
+    """Resolve a typed account, by default the first. Notes other matches. Raises InvalidInput, StorageError."""
+    if text is None:
+        return keystore.get_account(0)
+    accounts = keystore.get_accounts()
+    account = pick_account(accounts, text)
+    for other in match_accounts(accounts, text)[1:]:
+        note(
+            f"Using account {account.number} (“{account.label}”). “{text}” also matches account {other.number} "
+            f"(“{other.label}”); to use that one, enter its address: {other.address_text}"
+        )
+    return account
 
 
 def open_settings() -> Settings:

@@ -7,11 +7,29 @@ import click
 
 from app.base.formatting import read_amount
 from app.base.storage.atomic import write_new
+from app.base.storage.keystore import Keystore
 from app.base.storage.texts import read_text
-from app.base.storage.wallet_files import check_name_is_free, find_wallet, list_wallets
+from app.base.storage.wallet_files import (
+    check_name_is_free,
+    find_wallet,
+    list_quietly,
+    list_wallets,
+    match_wallets,
+    name_for_command,
+    name_wallet,
+)
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
-from app.cli.wallet import LIMIT_BYTES, get_fields, open_keystore, open_settings, open_wallets, wallet
+from app.cli.wallet import (
+    LIMIT_BYTES,
+    find_account,
+    get_fields,
+    open_keystore,
+    open_settings,
+    open_wallets,
+    select_keystore,
+    wallet,
+)
 from app.views.wallet.label_exchange import export_labels, import_labels
 from app.views.wallet.labels import LIMIT_BYTES as LABELS_LIMIT_BYTES
 from app.views.wallet.paper_backup import describe_kind, describe_unrestored
@@ -45,28 +63,18 @@ def list_accounts(as_json: bool) -> None:
 @json_option
 def manage_wallets(choose: str | None, rename: str | None, delete: str | None, yes: bool, as_json: bool) -> None:
     """List the wallets, or select, rename or delete one. Needs no password."""
-    keystore = open_keystore()
+    keystore = select_keystore()
     if sum(value is not None for value in (choose, rename, delete)) > 1:
         raise click.UsageError("Use only one of --choose, --rename and --delete")
     if choose is not None:
-        entry = find_wallet(keystore, choose)
+        entry = find_wallet(list_quietly(keystore.path.parent), choose)
         open_settings().change("wallet", entry.path.name)
         keystore = keystore.at(entry.path)
     elif rename is not None:
         check_name_is_free(keystore, rename)
         keystore.rename(rename)
     elif delete is not None:
-        entry = find_wallet(keystore, delete)
-        if not entry.problem and (unrestored := describe_unrestored(keystore.at(entry.path).get_accounts())):
-            note(unrestored)
-        if not yes:
-            raise InvalidInput(
-                "confirmation", "none", "--yes, once its recovery phrase is on paper; nothing was deleted"
-            )
-        from app.run.destroying import erase_wallet  # slow import
-
-        erase_wallet(keystore, entry)
-        print_text(f"deleted {entry.name}")
+        _delete_wallet(keystore, delete, is_confirmed=yes)
     entries = list_wallets(keystore)
     fields = [
         {
@@ -88,6 +96,26 @@ def manage_wallets(choose: str | None, rename: str | None, delete: str | None, y
             note(f"{entry.name} can't be read. {entry.problem}")
 
 
+def _delete_wallet(keystore: Keystore, name: str, *, is_confirmed: bool) -> None:
+    from app.run.destroying import erase_wallet  # slow import
+
+    folder = keystore.path.parent
+    entries = list_quietly(folder)
+    entry = find_wallet(entries, name)
+    if len(matches := match_wallets(entries, name)) > 1:
+        files = " or ".join(name_for_command(entries, match) for match in matches)
+        raise click.ClickException(
+            f"Several wallets are called “{entry.name}”, so nothing was deleted. Enter the file instead: {files}"
+        )
+    if unrestored := describe_unrestored(entry.accounts):
+        note(unrestored)
+    if not is_confirmed:
+        allowed = f"--yes, once the recovery phrase of “{name_wallet(entries, entry)}” is on paper; nothing was deleted"
+        raise InvalidInput("confirmation", "none", allowed)
+    erase_wallet(keystore, entry)
+    print_text(f"deleted {entry.name}")
+
+
 @wallet.command("account")
 @click.argument("account")
 @click.option("--rename", metavar="LABEL", help="New name for the account.")
@@ -96,12 +124,12 @@ def manage_wallets(choose: str | None, rename: str | None, delete: str | None, y
 def change_account(account: str, rename: str | None, is_hidden: bool | None, as_json: bool) -> None:
     """Rename, hide or show ACCOUNT, a number or a label. Needs no password."""
     keystore = open_keystore()
-    number = keystore.get_account(account).number
+    chosen = find_account(keystore, account)
     if rename is not None:
-        keystore.rename_account(number, rename)
+        keystore.rename_account(chosen, rename)
     if is_hidden is not None:
-        keystore.hide_account(number, is_hidden=is_hidden)
-    changed = keystore.get_account(number)
+        keystore.hide_account(chosen, is_hidden=is_hidden)
+    changed = keystore.get_account(chosen.number)
     text = f"account {changed.number}  {changed.label}  {'hidden' if changed.is_hidden else 'shown'}"
     print_result(as_json, get_fields(changed), text)
 
@@ -115,7 +143,7 @@ def change_account(account: str, rename: str | None, is_hidden: bool | None, as_
 @json_option
 def build_link(account: str | None, amount: str | None, label: str, memo: str, qr: bool, as_json: bool) -> None:
     """Print a payment link for ACCOUNT [default: the first one]."""
-    chosen = open_keystore().get_account(account or 0)
+    chosen = find_account(open_keystore(), account or None)
     check_memo(memo)
     open_wallets().check_public(f"{label} {memo}")
     units = None if amount is None else read_amount(amount, NINE_DECIMALS)
@@ -149,7 +177,7 @@ def show_address(
     if new_label is None:
         if path is not None or ethereum:
             raise click.UsageError("--path and --ethereum need --new")
-        chosen = keystore.get_account(account or 0)
+        chosen = find_account(keystore, account or None)
     elif account is not None:
         raise click.UsageError("Use either an account or --new")
     else:
@@ -161,15 +189,15 @@ def show_address(
 
 @wallet.command("sign")
 @click.argument("message")
-@click.option("--account", default="0", show_default=True, help="Account that signs, by number or label.")
+@click.option("--account", help="Account that signs, by number or label [default: the first one]")
 @password_options
-def sign_text(message: str, account: str, password: PasswordSource) -> None:
+def sign_text(message: str, account: str | None, password: PasswordSource) -> None:
     """Sign MESSAGE (- for standard input) and print the signed text.
 
     With --password-stdin, the password is the first line of standard input, before the message.
     """
     keystore = open_keystore()
-    chosen = keystore.get_account(account)
+    chosen = find_account(keystore, account)
     if chosen.is_ethereum:
         raise InvalidInput("account", chosen.label, "one with an Ed25519 key; Ethereum accounts sign in another format")
     secret = password.read()

@@ -5,7 +5,8 @@ import os
 import shutil
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -15,14 +16,32 @@ from app.base.storage.accounts import check_label
 from app.base.storage.atomic import STANDARD_STREAM
 from app.base.storage.auto_lock import Unlocked
 from app.base.storage.errors import ExistingFile
-from app.base.storage.installation import name_program
 from app.base.storage.keystore import Keystore
 from app.base.storage.passwords import check_password
-from app.base.storage.wallet_files import check_name_is_free, get_free_path
+from app.base.storage.wallet_files import check_name_is_free, choose_path, get_free_path
 from app.cli.base import json_option, note, print_result, print_text, saves_option
 from app.cli.scenario_options import protocol_file_option
-from app.cli.secrets import PasswordSource, ask, passphrase_options, password_options, read_line, read_secrets
-from app.cli.wallet import get_fields, name_account, open_keystore, open_wallets, wallet
+from app.cli.secrets import (
+    PasswordSource,
+    ask,
+    ask_lines,
+    passphrase_options,
+    password_options,
+    read_line,
+    read_secrets,
+)
+from app.cli.wallet import (
+    announce,
+    get_fields,
+    name_account,
+    name_among_several,
+    open_keystore,
+    open_settings,
+    open_wallets,
+    select_keystore,
+    suggest_command,
+    wallet,
+)
 from app.views.wallet.paper_backup import NOT_RESTORED, build_paper, names_passphrase
 from app.views.wallet.real_addresses import check_available, compute_real_addresses
 from chain.errors import InvalidInput
@@ -82,7 +101,7 @@ def create_wallet(
     check_password(secret)
     passphrase = read_passphrase()
     phrase = build_phrase(os.urandom(_ENTROPY[words]), language)
-    with keystore.replacing() as replacement:
+    with _creating(keystore, may_replace=force and not name) as replacement:
         account = replacement.create(phrase, secret, passphrase, label=label, name=name)
     shown = {"words": phrase.reveal()} if show_words else {}
     fields = {"file": str(keystore.path), "account": get_fields(account), **shown}
@@ -90,42 +109,53 @@ def create_wallet(
     print_result(as_json, fields, f"created {keystore.path}", name_account(account), *lines)
     if as_json or show_words:
         return
+    command = suggest_command(keystore, "export", "--show-words")
     if sys.stdin.isatty() and sys.stdout.isatty():
-        show_once(phrase)
+        show_once(phrase, name_among_several(keystore))
+        click.echo(f"The words are hidden. To see them again, run: {command}")
     else:
-        note(f"The recovery phrase was not shown. To see it, run: {name_program()} wallet export --show-words")
+        note(f"The recovery phrase was not shown. To see it, run: {command}")
 
 
 def choose_keystore(name: str, force: bool) -> Keystore:
     """Return the keystore for a new wallet. A name adds it to existing ones. Raises ExistingFile, InvalidInput."""
-    keystore = open_keystore()
+    keystore = select_keystore()
     if name:
         check_name_is_free(keystore.at(keystore.path.with_name("none")), check_label(name))
         return keystore.at(get_free_path(keystore))
-    check_is_free(keystore, force)
-    return keystore
-
-
-def check_is_free(keystore: Keystore, force: bool) -> None:
-    """Check that no wallet exists, before prompting for anything. Raises ExistingFile."""
     if keystore.exists() and not force:
         raise ExistingFile(
             "A wallet already exists. Add another with --name, or replace it with --force.", keystore.path
         )
+    announce(keystore, "Replacing")
+    return keystore
 
 
-def show_once(phrase: Secret[str]) -> None:
+@contextmanager
+def _creating(keystore: Keystore, *, may_replace: bool) -> Iterator[Keystore]:
+    """Yield the keystore in which to create a wallet. The selected wallet stays selected."""
+    folder = keystore.path.parent
+    settings = open_settings()
+    selected = choose_path(folder, settings)
+    with keystore.replacing() if may_replace else nullcontext(keystore) as new:
+        yield new
+    if choose_path(folder, settings) != selected:  # the new wallet has the file name of a deleted one
+        settings.change("wallet", selected.name)
+    announce(keystore, "Created")
+
+
+def show_once(phrase: Secret[str], name: str = "") -> None:
     """Show the words until a key is pressed, on the alternate screen, which has no scrollback."""
     words = [f"{number:2}  {word:<12}" for number, word in enumerate(phrase.reveal().split(), 1)]
     rows = min(len(words), max(3, shutil.get_terminal_size().lines - 8))
     click.echo("\x1b[?1049h\x1b[2J\x1b[H", nl=False)
     try:
-        click.echo("These words are your wallet. Write them down in order.\nWithout them, it can't be restored.\n")
+        noun = f"wallet “{name}”" if name else "wallet"
+        click.echo(f"These words are your {noun}. Write them down in order.\nWithout them, it can't be restored.\n")
         click.echo("\n".join("".join(words[row::rows]) for row in range(rows)))
         click.pause("\nPress any key when you have written them down.")
     finally:
         click.echo("\x1b[2J\x1b[?1049l", nl=False)
-    click.echo(f"The words are hidden. To see them again, run: {name_program()} wallet export --show-words")
 
 
 @wallet.command("restore")
@@ -176,7 +206,7 @@ def restore_wallet(
     passphrase = read_passphrase()
     if names_passphrase(words.reveal()) and not passphrase.reveal():
         raise click.ClickException("This backup also has a passphrase. Add --passphrase or --passphrase-file.")
-    with keystore.replacing() as replacement:
+    with _creating(keystore, may_replace=force and not name) as replacement:
         account = replacement.create(phrase.text, secret, passphrase, label=label, preset=preset, name=name)
     fields: dict[str, object] = {"file": str(keystore.path), "account": get_fields(account)}
     lines = [f"restored {keystore.path}", name_account(account)]
@@ -184,12 +214,12 @@ def restore_wallet(
         from app.views.wallet.used_accounts import add_used_accounts, describe_found  # imports the engine
 
         with Unlocked(to_seed(phrase, passphrase), time.monotonic, math.inf) as unlocked:
-            found = add_used_accounts(keystore, unlocked, preset, world)
+            found = add_used_accounts(keystore.at(keystore.path, account.address), unlocked, preset, world)
         fields["found"] = [get_fields(other) for other in found]
         lines += [*map(name_account, found), describe_found(found)]
     print_result(as_json, fields, *lines)
     if world is None and not as_json:
-        note("This is the phrase's first account. To also find those that were used in a saved run, add --run NAME.")
+        note("This is the phrase's first account. Restoring with --run NAME also finds those used in a saved run.")
     if not as_json:
         note(NOT_RESTORED)
 
@@ -203,7 +233,7 @@ def _open_world(name: str) -> "World":
 def _read_words(is_stdin: bool, file: Path | None) -> Secret[str]:
     if is_stdin or file is not None:
         return Secret(read_secrets(file if file and not is_stdin else Path(STANDARD_STREAM), "--words-file"))
-    return ask("Words", is_hidden=False, instead="--words-stdin or --words-file")
+    return ask_lines("Words", instead="--words-stdin or --words-file")
 
 
 @wallet.command("password")
@@ -230,12 +260,11 @@ def change_password(password: PasswordSource) -> None:
 def print_paper(show_words: bool, password: PasswordSource) -> None:
     """Print a paper backup with the accounts and blanks for the recovery phrase."""
     wallets = open_wallets(must_exist=True)
-    name = wallets.name or "Wallet"
     if show_words:
         phrase, passphrase = wallets.keystore.reveal_phrase(password.read())
-        sheet = build_paper(name, wallets.get_all(), phrase, has_passphrase=bool(passphrase.reveal()))
+        sheet = build_paper(wallets.name, wallets.get_all(), phrase, has_passphrase=bool(passphrase.reveal()))
     else:
-        sheet = build_paper(name, wallets.get_all())
+        sheet = build_paper(wallets.name, wallets.get_all())
     for line in sheet.reveal().splitlines():
         print_text(line)
 
@@ -277,17 +306,19 @@ def export_wallet(target: Path | None, show_words: bool, password: PasswordSourc
 @click.argument("source", required=False, type=click.Path(path_type=Path))
 @click.option("--watch", metavar="ADDRESS", help="Add this address as a watch-only account instead.")
 @click.option("--label", default="Watched", show_default=True, help="With --watch: name of the account.")
+@click.option("--name", default="", help="Name of the wallet. With a name, it is added to existing wallets.")
 @click.option("--force", is_flag=True, help="Replace an existing wallet. Its file is renamed, not deleted.")
-def import_wallet(source: Path | None, watch: str | None, label: str, force: bool) -> None:
+def import_wallet(source: Path | None, watch: str | None, label: str, name: str, force: bool) -> None:
     """Import a wallet that 'chainroom wallet export' wrote to SOURCE, or watch an address."""
-    keystore = open_keystore()
     if (source is None) == (watch is None):
         raise click.UsageError("Use either an exported wallet or --watch")
     if watch is not None:
-        print_text(name_account(keystore.add_watch_only(watch, label)))
+        if name:
+            raise click.UsageError("--name is for a wallet. To name a watched address, use --label")
+        print_text(name_account(open_keystore().add_watch_only(watch, label)))
     elif source is not None:
-        check_is_free(keystore, force)
+        keystore = choose_keystore(name, force)
         Keystore.check_file(source)
-        with keystore.replacing() as replacement:
-            accounts = replacement.import_file(source)
+        with _creating(keystore, may_replace=force and not name) as replacement:
+            accounts = replacement.import_file(source, name)
         print_text(f"imported {len(accounts)} accounts into {keystore.path}")

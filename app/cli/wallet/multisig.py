@@ -11,10 +11,9 @@ from app.base.storage.saves import LAST
 from app.base.storage.texts import read_text
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
-from app.cli.wallet import LIMIT_BYTES, get_fields, name_account, open_wallets, wallet
+from app.cli.wallet import LIMIT_BYTES, find_account, get_fields, name_account, open_wallets, suggest_command, wallet
 from app.cli.wallet.preview import print_preview
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
-from app.run.address_holders import Holders
 from app.run.contracts.calls import describe_call
 from app.run.contracts.contracts import get_library
 from app.run.payments.fee_estimates import NORMAL_TIP
@@ -59,7 +58,7 @@ def _read_proposal(source: Path, save: str | None) -> tuple[MultisigProposal, st
         if not isinstance(action, Call | Create):
             return proposal, describe_proposal(proposal)
         payments = run.open(open_wallets())
-        holders = Holders(payments.world, payments.wallets.get_labels())
+        holders = payments.wallets.get_holders(payments.world)
         rows = describe_call(
             action, payments.world, at_us=payments.session.now_us, library=get_library(), holders=holders
         )
@@ -114,9 +113,12 @@ def _create(label: str, keys: tuple[str, ...], threshold: int, not_before: str, 
 def _propose(account: str, to: str, amount: str, target: Path, memo: str, tip: int, run: SavedRun) -> None:
     """Write an unsigned payment of AMOUNT coins from ACCOUNT to TO into the new file TARGET. Needs no password."""
     wallets = open_wallets()
-    chosen = wallets.keystore.get_account(account)
+    chosen = find_account(wallets.keystore, account)
     if chosen.policy is None:
-        raise InvalidInput("account", account, "a multisig or time-locked account; use 'wallet send' for others")
+        command = suggest_command(wallets.keystore, "send", "--help")
+        raise click.ClickException(
+            f"“{chosen.label}” is not a multisig or time-locked account. For ordinary payments, run: {command}"
+        )
     check_memo(memo)
     ledger = run.read_ledger()
     units = read_amount(amount, ledger)

@@ -7,15 +7,17 @@ from functools import cache, partial
 from pathlib import Path
 
 import click
+from msgspec.structs import replace
 
 from app.base.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
+from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import FILE_MODE
 from app.base.storage.list_table import UNICODE, check_is_plain, detect_encodings, to_plain_lines
 from app.base.storage.texts import read_data
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
-from app.cli.wallet import LIMIT_BYTES, get_fields, open_wallets, wallet
+from app.cli.wallet import LIMIT_BYTES, find_account, get_fields, open_wallets, suggest_command, wallet
 from app.cli.wallet.preview import print_list, print_preview
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.run.address_holders import Holders
@@ -30,6 +32,7 @@ from app.views.wallet.balances import AccountView
 from app.views.wallet.batch_payments import FindAddress, ParsedPayments, parse_payments
 from app.views.wallet.payment_history import GetLabel, build_csv, describe_other, filter_payments, unfold
 from app.views.wallet.payments import Payments, build_action
+from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput
 from chain.ledger.actions import Transfer, check_memo
 from chain.ledger.parameters import LedgerParameters
@@ -50,10 +53,10 @@ MAX_WAIT_US = DAY
 def show_history(account: str | None, search: str, target: Path | None, as_json: bool, run: SavedRun) -> None:
     """Show the payments of ACCOUNT [default: the first one] at the end of a saved run. Needs no password."""
     wallets = open_wallets()
-    chosen = wallets.keystore.get_account(account or 0)
+    chosen = find_account(wallets.keystore, account or None)
     service = run.open(wallets)
     get_label = wallets.labels.get_transaction_label
-    holders = Holders(service.world, wallets.get_labels())
+    holders = wallets.get_holders(service.world)
     found = service.compute_account(chosen.address, sys.maxsize)
     rows = filter_payments(found.list_history(), search, holders, get_label)
     if target is not None:
@@ -146,7 +149,7 @@ def _build_fields(row: Payment | Income, get_label: GetLabel) -> dict[str, objec
 def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
     """Show the balance of ACCOUNT [default: all] at the end of a saved run. Needs no password."""
     wallets = open_wallets()
-    accounts = wallets.keystore.get_accounts() if account is None else [wallets.keystore.get_account(account)]
+    accounts = wallets.keystore.get_accounts() if account is None else [find_account(wallets.keystore, account)]
     world = run.open(wallets).world
     view = world.view(run.node)
     head = get_node_head(world, run.node, world.now_us)
@@ -174,9 +177,9 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
     type=click.Path(path_type=Path),
     help="File of payments to send at once, one per line: recipient, amount, memo.",
 )
-@click.option("--account", default="0", show_default=True, help="Account that pays, by number or label.")
+@click.option("--account", help="Account that pays, by number or label [default: the first one]")
 @click.option("--faucet", is_flag=True, help="Pay from the faucet instead. Needs no password.")
-@click.option("--memo", default="", help="Public note.")
+@click.option("--memo", default="", help="Public note. With --many, it is used for the lines that have no memo.")
 @click.option("--tip", type=click.IntRange(0, 10**9), default=NORMAL_TIP, help="Tip in units per gas.")
 @click.option("--at", "moment", metavar="WHEN", help=f"Continue the run first, until: {MOMENTS}.")
 @password_options
@@ -185,7 +188,7 @@ def send_coins(
     to: str | None,
     amount: str | None,
     many: Path | None,
-    account: str,
+    account: str | None,
     faucet: bool,
     memo: str,
     tip: int,
@@ -215,17 +218,16 @@ def send_coins(
     amount = "1" if is_max else amount  # until the fee is known
     if many is not None:
         reading = _read_many(to, many, run.read_ledger(), find_address)
-        print_list(reading.payments, reading.warnings, Holders(open_run().world, wallets.get_labels()))
-        action = build_action(reading.payments)
+        check_memo(memo)
+        transfers = [replace(payment, memo=payment.memo or memo) for payment in reading.payments]
+        print_list(transfers, reading.warnings, wallets.get_holders(open_run().world))
+        action = build_action(transfers)
     else:
         action = _build_transfer(to, amount, memo, run.read_ledger(), find_address)
     lock_save()
-    payer = None if faucet else wallets.keystore.get_account(account)
+    payer = None if faucet else find_account(wallets.keystore, account)
     if payer is not None:
-        if wallets.get_signer(payer) is None:
-            raise InvalidInput(
-                "account", account, "one that needs a single signature; for others, use 'wallet multisig propose'"
-            )
+        _check_can_sign(wallets, payer)
         wallets.unlock(password.read())
     payments = open_run()
     if moment is not None:
@@ -243,11 +245,21 @@ def send_coins(
     else:
         raise click.UsageError("The faucet pays only one account at a time")
     view = run.go_on(payments, sent, as_json)
-    holders = Holders(payments.world, wallets.get_labels())
+    holders = wallets.get_holders(payments.world)
     names = [holder.name for payment in action.get_payments() if (holder := holders.get(payment.recipient))]
     if names and not as_json:
         is_paid = view.block is not None and not view.has_failed
         print_text(f"{'paid' if is_paid else 'addressed'} to {', '.join(names)}")
+
+
+def _check_can_sign(wallets: Wallets, payer: WalletAccount) -> None:
+    if payer.is_watch_only:
+        raise click.ClickException(f"“{payer.label}” is watch-only: this wallet has no key to pay from it.")
+    if wallets.get_signer(payer) is None:
+        command = suggest_command(wallets.keystore, "multisig", "propose", "--help")
+        raise click.ClickException(
+            f"A single signature from this wallet can't pay from “{payer.label}”. For instructions, run: {command}"
+        )
 
 
 def _wait_for(payments: Payments, text: str) -> None:

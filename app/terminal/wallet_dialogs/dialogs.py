@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Any, Final, NamedTuple
 
 from textual.await_complete import AwaitComplete
@@ -23,13 +24,13 @@ from app.run.payments.signing_warnings import Preview
 from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
-from app.terminal.wallet_dialogs.holders import get_kind, write_account
+from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
-from app.views.wallet.address_book import AddressBook
+from app.views.wallet.address_book import AddressBook, Contact, NameTaken, find_free_label
 from app.views.wallet.payments import Draft
-from app.views.wallet.wallet import Wallets
+from app.views.wallet.wallet import Wallets, get_kind
 from chain.errors import ChainroomError
 from chain.ledger.parameters import LedgerParameters
 from chain.units import Address
@@ -47,14 +48,14 @@ class UnlockDialog(Dialog):
 
     def __init__(self, wallets: Wallets, why: str = "") -> None:
         lead = why or "The password decrypts the keys until you lock the wallet or quit."
-        super().__init__(Form("Unlock the wallet", lead, button="Unlock", **_ask_password(wallets)))
+        super().__init__(Form(f"Unlock the {wallets.noun}", lead, button="Unlock", **_ask_password(wallets)))
 
 
 def _ask_password(wallets: Wallets) -> dict[str, Any]:
     """Return the parts of a form that unlocks the wallet."""
     return {
         "last": [Field("password", "password", hint="of this wallet", is_secret=True)],
-        "act": lambda values: run_beside(wallets.unlock, values["password"]),
+        "act": wallets.guard(lambda values: run_beside(wallets.unlock, values["password"])),
         "others": [FormButton("Forgot it? Restore the wallet", lambda _: "restore")],
     }
 
@@ -63,10 +64,11 @@ class AccountDialog(Dialog):
     """Adds the phrase's next account or a watch-only address; returns the account."""
 
     def __init__(self, wallets: Wallets) -> None:
-        def add(values: Values) -> object:
+        @wallets.guard
+        def add(values: Values, preset: str = "") -> object:
             label = values["label"]
             address = values["address"]
-            return wallets.add_watched(label, address) if address else wallets.add_account(label)
+            return wallets.add_watched(label, address) if address else wallets.add_account(label, preset)
 
         lead = (
             "Your recovery phrase also restores the key of this account, so there is nothing new to write down. "
@@ -77,20 +79,19 @@ class AccountDialog(Dialog):
             Field("label", "name", hint="such as Savings", max_length=40),
             Field("address", "address to watch", hint="leave empty for your own account", is_optional=True),
         ]
-        other = FormButton(
-            "Add for Ethereum", lambda values: wallets.add_account(values["label"], "ethereum"), id="ethereum"
-        )
+        other = FormButton("Add for Ethereum", partial(add, preset="ethereum"), id="ethereum")
         super().__init__(Form(title="New account", lead=lead, fields=fields, button="Add", act=add, others=[other]))
 
 
 class ContactDialog(Dialog):
     """Adds, edits or deletes a contact; returns True."""
 
-    def __init__(self, book: AddressBook, label: str = "", address: str = "") -> None:
-        def forget(_: Values) -> bool:
-            book.remove(label)
-            return True
+    app: WalletProgram
 
+    def __init__(self, book: AddressBook, edited: Contact | None = None, address: str = "") -> None:
+        self._book = book
+        self._edited = () if edited is None else (edited,)
+        label = "" if edited is None else edited.label
         lead = "A name for an address. The address book is not secret and not encrypted."
         fields = [
             Field("label", "name", label, max_length=40),
@@ -98,7 +99,7 @@ class ContactDialog(Dialog):
                 "address", "address", address, "cr1q… or 0x…", check=lambda values: decode_address(values["address"])
             ),
         ]
-        others = [FormButton("Delete this contact", forget, id="remove")] if label else []
+        others = [FormButton("Delete this contact", partial(self._delete, edited), id="remove")] if edited else []
         if label:
             title = "Edit a contact"
         elif address:
@@ -111,9 +112,34 @@ class ContactDialog(Dialog):
                 lead=lead,
                 fields=fields,
                 button="Save",
-                act=lambda values: book.add(values["label"], values["address"]),
+                act=lambda values: self._save(values["label"], values["address"]),
                 others=others,
             )
+        )
+
+    def _delete(self, contact: Contact, _: Values) -> bool:
+        self._book.remove(contact)
+        return True
+
+    def _save(self, label: str, address: str, *replaced: Contact) -> Contact | Form:
+        try:
+            return self._book.add(label, address, (*self._edited, *replaced))
+        except NameTaken as error:
+            return self._ask_to_replace(error.contact, address)
+
+    def _ask_to_replace(self, other: Contact, address: str) -> Form:
+        free = find_free_label(other.label, set(self._book.contacts) - set(self._edited))
+        lead = (
+            f"You already have a contact called “{other.label}”, with the address\n"
+            f"{write_address(other.address, self.app.ledger)}\n\n"
+            f"If you keep both, this one is saved as “{free}”. If you replace that contact, it is deleted."
+        )
+        return Form(
+            title="This name is taken",
+            lead=lead,
+            button="Keep both",
+            act=lambda _: self._save(free, address),
+            others=[FormButton("Replace it", lambda _: self._save(other.label, address, other))],
         )
 
 
@@ -137,13 +163,17 @@ def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount
         if holder.kind in ("participant", "person") and address not in known
     ]
     found = dict[str, Recipient]()
+    taken = set[str]()
+    taken_by_others = set[str]()
     for recipient in sorted((*mine, *people), key=lambda other: other.address not in holders.participants):
-        name = (
-            f"{recipient.name} ({holders.shorten(recipient.address)})"
-            if recipient.name.casefold() in found
-            else recipient.name
-        )
-        found[name.casefold()] = recipient._replace(name=name)
+        name = recipient.name
+        is_own = recipient.address in known  # only the user's own labels may differ just in their capitals
+        if name in found or name.casefold() in (taken_by_others if is_own else taken):
+            name = f"{name} ({holders.shorten(recipient.address)})"
+        found[name] = recipient._replace(name=name)
+        taken.add(name.casefold())
+        if not is_own:
+            taken_by_others.add(name.casefold())
     return tuple(found.values())
 
 
@@ -269,6 +299,8 @@ def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlo
         *build_review(app, draft.transaction, draft.choice.after_trial(preview.gas_used, draft.account.authority).fee),
         ("through", [(f"n{draft.node:02d}", "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
     ]
+    if app.wallets.is_one_of_several:
+        rows.insert(0, ("wallet", [(app.wallets.name, "text")]))
     if draft.deducted:
         preview = preview._replace(effects=(describe_deduction(draft, app.ledger), *preview.effects))
     return [*build_preview_lines(preview, cells), *build_lines(rows, cells)]

@@ -1,8 +1,9 @@
 """Names for the addresses in the current run. The user's own labels take precedence."""
 
 from app.base.storage.accounts import WalletAccount
-from app.run.address_holders import HolderKind, Holders, has_ethereum_addresses, write_address
+from app.run.address_holders import Holders, has_ethereum_addresses, write_address
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.views.wallet.wallet import get_kind
 from chain.ledger.parameters import LedgerParameters
 from chain.simulation.world import World
 
@@ -21,11 +22,6 @@ def get_holders(app: WalletProgram, world: World) -> Holders:
         kinds=kinds,
         name_code=app.contract_lookup.name_code,
     )
-
-
-def get_kind(account: WalletAccount) -> HolderKind:
-    """Return whether an account is only watched or the wallet has its key."""
-    return "watched" if account.is_watch_only else "own account"
 
 
 def write_account(account: WalletAccount, ledger: LedgerParameters) -> str:

@@ -3,7 +3,6 @@
 Menus, keys and other pages start them through ``Program.action_page``, which also reports their errors.
 """
 
-from pathlib import Path
 from typing import Final
 
 from app.base.background import run_beside
@@ -13,7 +12,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import make_directory
 from app.base.storage.errors import MissingFile, WeakPassword
 from app.base.storage.import_export import propose_path, read_path, read_text
-from app.base.storage.wallet_files import name_twins, read_summary
+from app.base.storage.wallet_files import name_twins, name_wallet
 from app.base.text import clean
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
@@ -114,7 +113,7 @@ async def restore_wallet(app: WalletProgram) -> None:
         app.action_go("wallet")
         twins = name_twins(app.wallets.list_wallets(), app.wallets.keystore.path)
         note = f" It shows the same coins as {clean(twins)}, because it has the same account." if twins else ""
-        restored = f"{clean(account.label, 40)} is restored, and the wallet is unlocked.{note}"
+        restored = f"{clean(account.label, 40)} is restored, and the {app.wallets.noun} is unlocked.{note}"
         if dialog.found:
             way_on = f"Press {describe_way(app, 'wallet.next')} for the next account."
         else:
@@ -134,41 +133,43 @@ async def lock(app: WalletProgram) -> None:
     if not app.wallets.is_locked:
         need_wallet(app)
         app.wallets.lock()
-        app.show_notice("The wallet is locked.")
+        app.show_notice(f"The {app.wallets.noun} is locked.")
     elif app.wallets.exists:
         await unlock(app)
 
 
 async def switch_wallet(app: WalletProgram) -> None:
     entries = app.wallets.list_wallets()
-    here = app.wallets.keystore.path
-    if len(entries) < 2:
+    here = None if app.wallets.summary is None else app.wallets.summary.path
+    if all(entry.path == here for entry in entries):
         raise ChainroomError(
             f"There is only one wallet. Press {describe_way(app, 'wallet.make')} to make another, "
             f"or {describe_way(app, 'wallet.restore')} to restore one."
         )
     items = []
-    for entry in entries:
+    for index, entry in enumerate(entries):
         twins = name_twins(entries, entry.path)
         words = plural(len(entry.addresses), "account") + (f", the same coins as in {twins}" if twins else "")
         mark = "●" if entry.path == here else "○"
-        items.append(Choice(str(entry.path), f"{mark} {entry.name}", entry.problem or words))
-    if (chosen := await app.push_screen_wait(ChoiceDialog("Wallets", items))) is not None:
-        app.wallets.switch(Path(chosen))
+        items.append(Choice(str(index), f"{mark} {name_wallet(entries, entry)}", entry.problem or words))
+    chosen = await app.push_screen_wait(ChoiceDialog("Wallets", items))
+    if chosen is not None and await part_with_throwaway(app):
+        app.wallets.switch(entries[int(chosen)])
 
 
 def rename_wallet(app: WalletProgram) -> None:
     need_wallet(app)
     lead = "The name tells your wallets apart. It is not secret."
-    field = Field("name", "name", app.wallets.name, "such as Savings")
+    assert app.wallets.summary is not None
+    field = Field("name", "name", app.wallets.summary.name, "such as Savings")
     app.push_screen(
         Dialog(
             Form(
-                title="Rename the wallet",
+                title=f"Rename the {app.wallets.noun}",
                 lead=lead,
                 fields=[field],
                 button="Rename",
-                act=lambda values: app.wallets.rename_wallet(values["name"]),
+                act=app.wallets.guard(lambda values: app.wallets.rename_wallet(values["name"])),
             )
         )
     )
@@ -177,18 +178,20 @@ def rename_wallet(app: WalletProgram) -> None:
 def delete_wallet(app: WalletProgram) -> None:
     """Delete the wallet's file after a typed confirmation."""
     wallets = app.wallets
-    if not wallets.keystore.exists():
-        raise MissingFile("There is no wallet to delete.")
-    shown = read_summary(wallets.keystore)
+    shown = wallets.summary
+    noun = wallets.noun
+    if shown is None:
+        raise MissingFile("No wallet is open." if wallets.others else "There is no wallet to delete.")
 
     def delete(values: Values) -> None:
         if values["word"].lower() != DELETE_WORD:
             raise InvalidInput("confirmation", values["word"], f"the word {DELETE_WORD}, or esc to keep the wallet")
         wallets.delete_wallet(shown)
-        app.show_notice("The wallet is deleted.")
+        app.show_notice(f"The {noun} is deleted.")
 
+    content = ", which can't be read" if shown.problem else f" with {plural(len(shown.accounts), 'account')}"
     lead = (
-        f"This deletes {clean(wallets.name, 40) or 'the wallet'} with {plural(len(wallets.get_all()), 'account')}, and "
+        f"This deletes “{wallets.name}”{content}, and "
         "its backup file. Only the recovery phrase (and passphrase) can restore its keys. Do you have it on paper?"
         f"\n\n{describe_unrestored(wallets.get_all())}"
     ).rstrip()
@@ -201,6 +204,7 @@ def delete_wallet(app: WalletProgram) -> None:
 def change_password(app: WalletProgram) -> None:
     need_wallet(app)
 
+    @app.wallets.guard
     async def change(values: Values) -> None:
         if values["new"] != values["again"]:
             raise WeakPassword("The new passwords don't match.")
@@ -213,7 +217,8 @@ def change_password(app: WalletProgram) -> None:
         Field("again", "repeat it", is_secret=True),
     ]
     lead = "Recovery phrase and addresses stay the same. Existing copies of the key file keep the old password."
-    app.push_screen(Dialog(Form(title="Change the password", lead=lead, fields=fields, button="Change", act=change)))
+    title = _add_name("Change the password", app.wallets)
+    app.push_screen(Dialog(Form(title=title, lead=lead, fields=fields, button="Change", act=change)))
 
 
 def set_auto_lock(app: WalletProgram) -> None:
@@ -231,11 +236,12 @@ def set_auto_lock(app: WalletProgram) -> None:
 async def show_paper(app: WalletProgram) -> None:
     """Show the sheet for a paper backup. Revealing the words takes the password; files never contain them."""
     need_wallet(app)
-    sheet = build_paper(app.wallets.name or "Wallet", app.wallets.get_all())
+    sheet = build_paper(app.wallets.name, app.wallets.get_all())
     lead = "Print this sheet or copy it by hand. Then reveal the words and fill them in."
     dialog = TextDialog("Backup on paper", lead, sheet.reveal(), file_name="wallet-sheet.txt", extra="Reveal the words")
+    ask_password = app.wallets.guard(RevealDialog)  # the words must belong to this sheet
     if await app.push_screen_wait(dialog) == "extra":
-        app.push_screen(RevealDialog(app.wallets))
+        app.push_screen(ask_password(app.wallets))
 
 
 async def show_addresses(app: WalletProgram) -> None:
@@ -255,7 +261,7 @@ async def show_addresses(app: WalletProgram) -> None:
             f"{address.chain}  {address.kind}".strip() + f"  {address.path}\n  {address.address}" for address in found
         )
 
-    title = "Addresses on real chains"
+    title = _add_name("Addresses on real chains", app.wallets)
     field = Field("password", "password", is_secret=True)
     lead = "The same recovery phrase has an address on every blockchain. The phrase and its keys stay hidden."
     form = Form(
@@ -263,7 +269,7 @@ async def show_addresses(app: WalletProgram) -> None:
         lead=lead,
         fields=[field],
         button="Show",
-        act=lambda values: run_beside(compute, values["password"]),
+        act=app.wallets.guard(lambda values: run_beside(compute, values["password"])),
     )
     if (text := await app.push_screen_wait(Dialog(form))) and not app.is_presenting:
         app.push_screen(TextDialog(title, WHY_EMPTY, text, file_name="addresses.txt"))
@@ -273,6 +279,7 @@ def export_key_file(app: WalletProgram) -> None:
     need_wallet(app)
     keystore = app.wallets.keystore
 
+    @app.wallets.guard
     def export(values: Values) -> None:
         target = read_path(values["path"])
         make_directory(target.parent)
@@ -281,7 +288,8 @@ def export_key_file(app: WalletProgram) -> None:
 
     field = Field("path", "file", str(propose_path(f"{keystore.path.stem}-copy.json")))
     lead = "The copy has the same password. It restores all accounts and their names on any computer."
-    app.push_screen(Dialog(Form(title="Copy the key file", lead=lead, fields=[field], button="Copy", act=export)))
+    title = _add_name("Copy the key file", app.wallets)
+    app.push_screen(Dialog(Form(title=title, lead=lead, fields=[field], button="Copy", act=export)))
 
 
 async def import_key_file(app: WalletProgram) -> None:
@@ -292,7 +300,8 @@ async def import_key_file(app: WalletProgram) -> None:
     def restore(values: Values) -> None:
         app.wallets.import_file(read_path(values["path"]))
         app.show_notice(
-            f"The wallet is restored. Press {describe_way(app, 'wallet.lock')} to unlock it with its password."
+            f"The {app.wallets.noun} is restored. "
+            f"Press {describe_way(app, 'wallet.lock')} to unlock it with its password."
         )
 
     lead = "Enter a file from 'Copy the key file' or 'chainroom wallet export'. It becomes another wallet."
@@ -322,25 +331,30 @@ def read_labels(app: WalletProgram) -> None:
     )
 
 
-TITLE = "Recovery phrase"
+def _add_name(title: str, wallets: Wallets) -> str:
+    """Return a dialog's title, with the wallet's name if there are several."""
+    return f"{title} · {wallets.name}" if wallets.is_one_of_several else title
 
 
 class RevealDialog(Dialog):
     """Asks for the password, then shows the recovery phrase. Never opened in presenter mode."""
 
     def __init__(self, wallets: Wallets) -> None:
+        title = _add_name("Recovery phrase", wallets)
+
+        @wallets.guard
         async def open_file(values: Values) -> Form:
             phrase, passphrase = await run_beside(wallets.keystore.reveal_phrase, values["password"])
             has_passphrase = bool(passphrase.reveal())
             note = "This wallet also has a passphrase, which is not shown. Without it, these words open another wallet."
             lead = note if has_passphrase else "This wallet has no passphrase."
             grid = WordGrid(phrase, is_revealed=True)
-            return WordsForm(TITLE, lead, grid, button="Done", act=lambda _: True, result=True)
+            return WordsForm(title, lead, grid, button="Done", act=lambda _: True, result=True)
 
         lead = "Anyone who sees these words can take all the coins. Make sure no one is watching."
         super().__init__(
             Form(
-                title=TITLE,
+                title=title,
                 lead=lead,
                 fields=[Field("password", "password", is_secret=True)],
                 button="Reveal",

@@ -19,7 +19,7 @@ from app.base.storage.import_export import read_text
 from app.base.text import clean
 from app.run.address_holders import write_address
 from app.run.engine_thread import run_in_turns
-from app.run.payments.payment import Payment
+from app.run.payments.payment import Payment, format_change
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.dialogs import SUBMIT_KEY, ChoiceDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
@@ -50,6 +50,7 @@ from app.views.wallet.multisig_proposals import (
     format_proposal,
     parse_proposal,
 )
+from app.views.wallet.payment_history import describe_other
 from app.views.wallet.payments import Draft, build_action
 from app.views.wallet.scheduled_payments import Scheduled
 from chain.errors import ChainroomError, InvalidTransaction
@@ -154,6 +155,9 @@ async def replace_payment(app: WalletProgram, payment: Payment | None, is_cancel
         raise ChainroomError(obstacle)
     draft = app.payments.prepare_replacement(payment.id, is_cancel=is_cancel)
     title = "Cancel by replacing" if is_cancel else "Speed up by replacing"
+    if is_cancel:  # the review itself shows only the replacement
+        other = describe_other(payment, get_holders(app, app.payments.world))
+        title = f"{title}: {format_change(payment, app.ledger, 4)} {clean(other, 24)}"
     session = app.payments.session
     was_playing = app.payments.session.is_playing
     session.is_playing = was_playing and bool(app.payments.world.tables.owners)  # a class does not wait for the reader
@@ -192,7 +196,8 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         area = dialog.area
         row = dialog.area.cursor_location[0]
         if chosen is not None:
-            area.replace(chosen.name, (row, 0), (row, len(re.split("[,;\t]", area.document.get_line(row))[0])))
+            end = len(re.split("[,;\t]", area.document.get_line(row))[0])
+            area.replace(form.write_recipient(chosen), (row, 0), (row, end))
 
     lead = "Enter one payment per line: recipient, amount, memo. Either all are paid, or none."
     while True:  # back in the review leads to the list
@@ -257,19 +262,21 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
 
 
 async def list_scheduled(app: WalletProgram) -> None:
-    entries = app.payments.get_scheduled()
+    own_name = app.wallets.name if app.wallets.is_one_of_several else ""
+    entries = [(entry, own_name) for entry in app.payments.get_scheduled()] + app.payments.get_scheduled_elsewhere()
     holders = get_holders(app, app.payments.world)
     if not entries:
         raise ChainroomError(
             "There are no scheduled payments. To add one, fill in the form and select 'Pay later' in the menu."
         )
     items = []
-    for entry in entries:
+    for index, (entry, wallet_name) in enumerate(entries):
         whom = holders.describe(entry.payments[0].recipient) if len(entry.payments) == 1 else str(len(entry.payments))
         when = f"at block {entry.height}" if entry.at_us is None else f"at {format_clock(entry.at_us)[:-4]}"
-        items.append(Choice(str(entry.number), when, f"{entry.describe_amount(app.ledger)} to {whom}"))
+        source = f", from the wallet “{wallet_name}”" if wallet_name else ""
+        items.append(Choice(str(index), when, f"{entry.describe_amount(app.ledger)} to {whom}{source}"))
     chosen = await app.push_screen_wait(ChoiceDialog("Scheduled payments · enter cancels one", items))
-    if chosen is not None and app.wallets.schedule.remove(int(chosen)):
+    if chosen is not None and app.wallets.schedule.remove(entries[int(chosen)][0]):
         app.show_notice("The scheduled payment is cancelled.")
 
 

@@ -5,7 +5,7 @@ an address, a payment link, or the name of a contact, an account or a simulated 
 it ends with the unit of one of the account's tokens.
 """
 
-from collections.abc import Sequence
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from difflib import get_close_matches
@@ -17,7 +17,7 @@ from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
 from textual.content import Content
 from textual.message import Message
-from textual.suggester import SuggestFromList
+from textual.suggester import Suggester
 from textual.widgets import Button, Input, Label, Static
 
 from app.base.formatting import OtherUnit, format_amount, format_coins, read_amount
@@ -87,6 +87,17 @@ class RecipientInput(PlainInput):
             self.post_message(self.LinkPasted(event.text))
 
 
+class NameSuggester(Suggester):
+    """Suggests the name that leaving the field would complete."""
+
+    def __init__(self, complete: Callable[[str], str | None]) -> None:
+        super().__init__(use_cache=False, case_sensitive=True)
+        self._complete = complete
+
+    async def get_suggestion(self, value: str) -> str | None:
+        return self._complete(value)
+
+
 class SendForm(Vertical):
     """Posts ``Reviewed`` when the user wants to review and sign."""
 
@@ -126,7 +137,6 @@ class SendForm(Vertical):
     amount_field = getters.query_one("#send-amount", Input)
     memo_field = getters.query_one("#send-memo", Input)
     recipients: tuple[Recipient, ...] = ()
-    _offered: Sequence[str] = ()
     balance: Balance | None = None
     holdings: tuple[Holding, ...] = ()
     _coin_fees: tuple[FeeChoice, ...] = ()
@@ -142,7 +152,8 @@ class SendForm(Vertical):
     def compose(self) -> ComposeResult:
         with Horizontal():
             yield Label("to")
-            yield RecipientInput(placeholder="name, address or link", id="send-to", compact=True)
+            suggester = NameSuggester(self._find_completion)
+            yield RecipientInput(placeholder="name, address or link", suggester=suggester, id="send-to", compact=True)
             yield Button("▾", id="send-pick", compact=True, tooltip="Select a known recipient (down)")
             yield Lines(id="send-name")
         with Horizontal():
@@ -181,12 +192,15 @@ class SendForm(Vertical):
         """Set the recipients that can be entered by name. The one entered stays, even if the name is taken."""
         before = self.find(self.to_field.value)
         self.recipients = recipients
-        if before is not None and (now := self.find(before.name)) is not None and now.address != before.address:
-            self.to_field.value = self.get_name(before.address) or write_address(before.address, self.app.ledger)
-        self._offered = [
-            recipient.name for recipient in recipients if not recipient.name.endswith(")")
-        ]  # nobody means "Ana (simulated)"
-        self.to_field.suggester = SuggestFromList(self._offered, case_sensitive=False)
+        now = self.find(self.to_field.value)
+        if before is not None and now is not None and now.address != before.address:
+            self.to_field.value = self.write_recipient(before)
+
+    def write_recipient(self, recipient: Recipient) -> str:
+        """Return a text that selects a recipient, even if the names have changed since it was listed."""
+        if recipient in self.recipients:
+            return recipient.name
+        return self.get_name(recipient.address) or write_address(recipient.address, self.app.ledger)
 
     @property
     def outage_rows(self) -> int:
@@ -299,9 +313,12 @@ class SendForm(Vertical):
     # What is typed ---------------------------------------------------------------------------------------------------
 
     def find(self, text: str) -> Recipient | None:
-        """Return the recipient with exactly this name, ignoring case."""
-        name = text.strip().casefold()
-        return next((recipient for recipient in self.recipients if recipient.name.casefold() == name), None)
+        """Return the recipient with exactly this name, or else the only one whose name differs just in case."""
+        name = text.strip()
+        matches = [recipient for recipient in self.recipients if recipient.name.casefold() == name.casefold()]
+        if len(matches) > 1 or (self._account is not None and name == self._account.label):
+            matches = [recipient for recipient in matches if recipient.name == name]
+        return matches[0] if matches else None
 
     def read(self) -> tuple[PaymentRequest | None, str]:
         """Return the entered payment or None, and what is wrong. An empty form is not an error."""
@@ -376,7 +393,7 @@ class SendForm(Vertical):
             raise ChainroomError(f"{self.sender} is the account that pays. To pay it, select another one first.")
         if not is_address(text):
             names = {recipient.name.casefold(): recipient.name for recipient in self.recipients}
-            near = [names[name] for name in names if fold_name(name).startswith(fold_name(text))]
+            near = [other.name for other in self.recipients if fold_name(other.name).startswith(fold_name(text))]
             if len(near) > 1:
                 choices = ", ".join(near[:3]) + (" …" if len(near) > 3 else ".")
                 raise ChainroomError(f"'{clean(text, 20)}' fits {len(near)} names: {choices} Press {key} for a list.")
@@ -447,13 +464,18 @@ class SendForm(Vertical):
             self._complete_name()
 
     def _complete_name(self) -> None:
-        """Complete the beginning of a name, as the field suggests, unless it fits several."""
-        text = fold_name(self.to_field.value)
-        if text and self.find(self.to_field.value) is None and not self._is_sender(text):
-            names = [name for name in self._offered if fold_name(name).startswith(text)]
-            names = [name for name in names if fold_name(name) == text] or names
-            if len(names) == 1:
-                self.to_field.value = names[0]
+        if name := self._find_completion(self.to_field.value):
+            self.to_field.value = name
+
+    def _find_completion(self, typed: str) -> str | None:
+        """Return the only name that begins with a text; None if the text is already a name, or fits several."""
+        text = fold_name(typed)
+        if not text or self.find(typed) is not None or self._is_sender(text):
+            return None
+        names = [recipient.name for recipient in self.recipients if fold_name(recipient.name).startswith(text)]
+        names = [name for name in names if not name.endswith(")")]  # nobody means "Ana (simulated)"
+        names = [name for name in names if fold_name(name) == text] or names
+        return names[0] if len(names) == 1 else None
 
     @on(Input.Submitted)
     def on_enter(self, event: Input.Submitted) -> None:
@@ -538,7 +560,7 @@ class SendForm(Vertical):
 
         def take(chosen: Recipient | None) -> None:
             if chosen is not None:
-                self.to_field.value = chosen.name
+                self.to_field.value = self.write_recipient(chosen)
                 self.amount_field.focus()
 
         self.app.push_screen(RecipientDialog(self.recipients, self.app.ledger), take)

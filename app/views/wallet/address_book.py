@@ -1,14 +1,15 @@
 """The address book: one address per name, in an unencrypted file next to the wallets."""
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Final, NamedTuple
 
 from tinydb.table import Document
 
-from app.base.storage.accounts import check_label
+from app.base.storage.accounts import LABEL_LIMIT, check_label
 from app.base.storage.database import FileKind, Notice, change_database, log_notice, read_entries
-from chain.errors import InvalidInput
+from chain.errors import ChainroomError, InvalidInput
 from chain.units import Address
 from chain.wallet.address import decode_address, encode_address
 
@@ -19,10 +20,18 @@ _TABLE: Final = "contacts"
 
 
 class Contact(NamedTuple):
-    """An entry in the address book."""
+    """An entry in the address book. Its label and its address together identify it."""
 
     label: str
     address: Address
+
+
+class NameTaken(ChainroomError):
+    """Another contact already has the name."""
+
+    def __init__(self, contact: Contact) -> None:
+        self.contact = contact
+        super().__init__(f"You already have a contact called “{contact.label}”.")
 
 
 class AddressBook:
@@ -36,32 +45,39 @@ class AddressBook:
 
     def reload(self) -> None:
         """Reload the file. Reports contacts that cannot be read, and continues without them."""
-
-        def read(document: Document) -> Contact:
-            return Contact(check_label(document["label"]), decode_address(document["address"]))
-
         contacts = read_entries(
             self._path,
             kind=CONTACTS,
             table=_TABLE,
             what="contacts in the address book",
-            read=read,
+            read=_read,
             on_notice=self._on_notice,
         )
         self.contacts = tuple(sorted(contacts, key=lambda contact: contact.label.lower()))
 
-    def add(self, label: str, address: str) -> Contact:
-        """Add a contact, or change its address. Raises InvalidAddress, InvalidInput, StorageError."""
+    def add(self, label: str, address: str, replaced: Collection[Contact] = ()) -> Contact:
+        """Add a contact, in place of those that the user has edited or agreed to replace.
+
+        Raises NameTaken, InvalidAddress, InvalidInput, StorageError, and ChainroomError if one of those has changed.
+        """
         contact = Contact(address=decode_address(address), label=check_label(label))
-        if len(self.contacts) >= MAX_CONTACTS:
-            raise InvalidInput("address book", f"{len(self.contacts)} names", f"at most {MAX_CONTACTS}")
-        self._change((contact.label,), (contact,))
+        with self._change() as contacts:
+            for old in replaced:
+                _remove(contacts, old)
+            for other in contacts:
+                if other.label == contact.label and other != contact:
+                    raise NameTaken(other)
+            if len(contacts) >= MAX_CONTACTS:
+                raise InvalidInput("address book", f"{len(contacts)} names", f"at most {MAX_CONTACTS}")
+            contacts.append(contact)
         return contact
 
     def name_all(self, labels: Mapping[Address, str]) -> None:
-        """Replace all names of these addresses in one write. Raises InvalidInput, StorageError."""
-        named = [Contact(check_label(label), address) for address, label in labels.items()]
-        self._change({contact.label for contact in self.contacts if contact.address in labels}, named)
+        """Replace all names of these addresses. A taken name gets a number. Raises InvalidInput, StorageError."""
+        with self._change() as contacts:
+            contacts[:] = [contact for contact in contacts if contact.address not in labels]
+            for address, label in labels.items():
+                contacts.append(Contact(find_free_label(check_label(label), contacts), address))
 
     def check_room(self, addresses: Collection[Address]) -> None:
         """Check that new addresses stay within the limit. Raises InvalidInput."""
@@ -69,15 +85,50 @@ class AddressBook:
         if new and len(self.contacts) + new > MAX_CONTACTS:
             raise InvalidInput("address book", f"{len(self.contacts)} names plus {new} new", f"at most {MAX_CONTACTS}")
 
-    def remove(self, label: str) -> None:
-        """Delete a contact. Raises StorageError."""
-        self._change((label,), ())
+    def remove(self, contact: Contact) -> None:
+        """Delete a contact. Raises StorageError, and ChainroomError if it has changed."""
+        with self._change() as contacts:
+            _remove(contacts, contact)
 
-    def _change(self, forgotten: Collection[str], added: Collection[Contact]) -> None:
-        with change_database(self._path, CONTACTS, on_notice=self._on_notice) as database:
-            table = database.table(_TABLE)
-            table.remove(doc_ids=[document.doc_id for document in table if document.get("label") in forgotten])
-            table.insert_multiple(
-                {"label": contact.label, "address": encode_address(contact.address)} for contact in added
-            )
-        self.reload()
+    @contextmanager
+    def _change(self) -> Iterator[list[Contact]]:
+        """Yield the stored contacts to be edited under the file's lock. Entries that cannot be read are kept."""
+        try:
+            with change_database(self._path, CONTACTS, on_notice=self._on_notice) as database:
+                table = database.table(_TABLE)
+                stored = dict[int, Contact]()
+                for document in table:
+                    with suppress(ChainroomError, KeyError, TypeError, ValueError, AttributeError):
+                        stored[document.doc_id] = _read(document)
+                contacts = list(dict.fromkeys(stored.values()))
+                yield contacts
+                table.remove(doc_ids=[number for number, contact in stored.items() if contact not in contacts])
+                table.insert_multiple(_write(contact) for contact in contacts if contact not in stored.values())
+        finally:
+            self.reload()
+
+
+def find_free_label(label: str, contacts: Collection[Contact]) -> str:
+    """Return an unused label: ``Omar``, then ``Omar (2)``."""
+    taken = {contact.label for contact in contacts}
+    number = 1
+    candidate = label
+    while candidate in taken:
+        number += 1
+        tail = f" ({number})"
+        candidate = label[: LABEL_LIMIT - len(tail)].rstrip() + tail
+    return candidate
+
+
+def _remove(contacts: list[Contact], contact: Contact) -> None:
+    if contact not in contacts:
+        raise ChainroomError(f"Another program has edited or deleted “{contact.label}”. Nothing was changed.")
+    contacts.remove(contact)
+
+
+def _read(document: Document) -> Contact:
+    return Contact(check_label(document["label"]), decode_address(document["address"]))
+
+
+def _write(contact: Contact) -> dict[str, str]:
+    return {"label": contact.label, "address": encode_address(contact.address)}

@@ -92,16 +92,12 @@ def import_labels(wallets: Wallets, text: str) -> Imported:
                     problems.append(LabelProblem(f"'{label}'", f"kept, but not as a contact: {error}"))
     wallets.address_book.check_room(addresses)
     wallets.labels.add(kept)
-    taken = {contact.label for contact in wallets.contacts if contact.address not in addresses}
-    for address, label in addresses.items():
-        addresses[address] = _make_free(label, taken)
-        taken.add(addresses[address])
     wallets.address_book.name_all(addresses)
     renamed = len(accounts)
     for account, label in accounts.items():
         try:
             if account.label != label:
-                wallets.keystore.rename_account(account.number, label)
+                wallets.keystore.rename_account(account, label)
         except InvalidInput as error:
             renamed -= 1
             problems.append(LabelProblem(f"account {account.number}", str(error)))
@@ -124,14 +120,3 @@ def make_label(text: str) -> str:
         if letter in JOINERS or unicodedata.category(letter) not in ("Cf", "Cs", "Co", "Cn")
     )
     return STRAY_JOINER.sub("", " ".join(kept.split())[:LABEL_LIMIT]).strip()
-
-
-def _make_free(label: str, taken: set[str]) -> str:
-    """Return an unused label: ``Omar``, then ``Omar (2)``."""
-    number = 1
-    candidate = label
-    while candidate in taken:
-        number += 1
-        tail = f" ({number})"
-        candidate = label[: LABEL_LIMIT - len(tail)].rstrip() + tail
-    return candidate

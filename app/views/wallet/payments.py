@@ -30,7 +30,7 @@ from app.run.session import PAST, Session
 from app.views.wallet.balances import MAX_SHOWN, AccountView, compute_account
 from app.views.wallet.holdings import Holding, list_holdings
 from app.views.wallet.scheduled_payments import Scheduled
-from app.views.wallet.wallet import Wallets
+from app.views.wallet.wallet import Wallets, find_signer
 from chain.contracts.abi import Abi
 from chain.contracts.evm.gas import MAX_TRANSACTION_GAS
 from chain.contracts.evm.message import Message, Result
@@ -379,7 +379,21 @@ class Payments:
 
     def get_scheduled(self) -> tuple[Scheduled, ...]:
         """Return this wallet's scheduled payments in this run, the next one first."""
-        senders = [account.address for account in self.wallets.get_all()]
+        return self._get_scheduled_from(self.wallets.get_all())
+
+    def get_scheduled_elsewhere(self) -> list[tuple[Scheduled, str]]:
+        """Return the payments in this run that only another wallet can send, each with that wallet's name."""
+        listed = {entry.number for entry in self.get_scheduled()}
+        found = []
+        for wallet in self.wallets.others:
+            for entry in self._get_scheduled_from(wallet.accounts):
+                if entry.number not in listed:
+                    listed.add(entry.number)
+                    found.append((entry, self.wallets.name_wallet(wallet)))
+        return found
+
+    def _get_scheduled_from(self, accounts: Sequence[WalletAccount]) -> tuple[Scheduled, ...]:
+        senders = [account.address for account in accounts if find_signer(account, accounts)]
         return self.wallets.schedule.get_entries((*self.session.scheduled, self.chain_name), senders)
 
     def get_next_due_us(self) -> TimeUs | None:
@@ -396,15 +410,19 @@ class Payments:
         """
         session = self.session
         entries = self.get_scheduled()
-        if not entries or not session.is_at_work:
+        elsewhere = self.get_scheduled_elsewhere()
+        if not (entries or elsewhere) or not session.is_at_work:
             return None
         height = get_node_head(self.world, self.node, session.now_us).height
         entry = next((entry for entry in entries if entry.is_due(session.now_us, height)), None)
         if entry is None:
+            for waiting, name in elsewhere:
+                if waiting.is_due(session.now_us, height):
+                    raise WalletLocked(f"A scheduled payment is due. Switch to the wallet “{name}” and unlock it.")
             return None
         if self.wallets.is_locked:
-            raise WalletLocked("A scheduled payment is due. Unlock the wallet to send it.")
-        if not self.wallets.schedule.remove(entry.number):
+            raise WalletLocked(f"A scheduled payment is due. Unlock the {self.wallets.noun} to send it.")
+        if not self.wallets.schedule.remove(entry):
             return None  # another process is sending it
         try:
             self._send_scheduled(entry)

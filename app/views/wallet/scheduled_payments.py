@@ -117,13 +117,14 @@ class Schedule:
         self.reload()
         return entry._replace(number=number)
 
-    def remove(self, number: int) -> bool:
+    def remove(self, entry: Scheduled) -> bool:
         """Remove a payment. Returns whether it was there, so that only one of two processes sends it."""
         with change_database(self._path, SCHEDULE, on_notice=self._on_notice) as database:
             table = database.table(_TABLE)
-            was_there = table.contains(doc_id=number)
+            stored = table.get(doc_id=entry.number)
+            was_there = isinstance(stored, dict) and str(stored.get("chain")) == entry.chain  # numbers are reused
             if was_there:
-                table.remove(doc_ids=[number])
+                table.remove(doc_ids=[entry.number])
         self.reload()
         return was_there
 

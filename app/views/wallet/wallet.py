@@ -14,17 +14,28 @@ from collections.abc import Callable, Mapping, Sequence
 from difflib import get_close_matches
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import Final, ParamSpec, TypeVar
 
 from app.base.storage.accounts import WalletAccount, check_label
 from app.base.storage.auto_lock import Unlocked
 from app.base.storage.database import Notice, log_notice
 from app.base.storage.errors import StorageError, WalletLocked
-from app.base.storage.keystore import Keystore
+from app.base.storage.keystore import Keystore, WalletReplaced
 from app.base.storage.passwords import PasswordMark, check_password
 from app.base.storage.settings import Settings
-from app.base.storage.wallet_files import WalletSummary, check_name_is_free, get_free_path, list_wallets
-from app.run.address_holders import fold_name
+from app.base.storage.wallet_files import (
+    WalletSummary,
+    check_name_is_free,
+    find_files,
+    get_free_path,
+    list_quietly,
+    list_wallets,
+    name_wallet,
+    read_stamp,
+    read_summary,
+    read_wallet,
+)
+from app.run.address_holders import HolderKind, Holders, fold_name
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook, Contact
 from app.views.wallet.labels import LABELS_FILE, LabelBook
 from app.views.wallet.multisig_proposals import MultisigProposal, sign_proposal
@@ -40,6 +51,8 @@ from chain.wallet.derivation import DEFAULT_PRESET, DerivedKey, get_path
 from chain.wallet.mnemonic import NO_PASSPHRASE, build_phrase, check_phrase, contains_phrase, to_seed
 from chain.wallet.secret import Secret
 
+P = ParamSpec("P")
+T = TypeVar("T")
 PUBLIC: Final = "Everyone can read this text, and it contains"
 
 
@@ -64,7 +77,10 @@ class Wallets:
         self.labels = LabelBook(folder / LABELS_FILE, self._on_notice)
         self.schedule = Schedule(folder / SCHEDULE_FILE, self._on_notice)
         self._all: tuple[WalletAccount, ...] = ()
-        self.name = ""
+        self.summary: WalletSummary | None = None
+        """The open wallet; None if there is none, or if the accounts are throwaway accounts."""
+        self.others: tuple[WalletSummary, ...] = ()
+        """The wallets that are not open."""
         self.chosen = 0
         """Index of the selected account in ``accounts``."""
         self.problem: StorageError | None = None
@@ -89,6 +105,24 @@ class Wallets:
     @property
     def exists(self) -> bool:
         return bool(self.accounts) or bool(self.problem)
+
+    @property
+    def name(self) -> str:
+        """The open wallet's name as it is listed; empty if there is none."""
+        return "" if self.summary is None else self.name_wallet(self.summary)
+
+    @property
+    def is_one_of_several(self) -> bool:
+        return self.summary is not None and bool(self.others)
+
+    @property
+    def noun(self) -> str:
+        """What follows "the" in a message: ``wallet``, or ``wallet “Club”`` if there are several."""
+        return f"wallet “{self.name}”" if self.is_one_of_several else "wallet"
+
+    def name_wallet(self, wallet: WalletSummary) -> str:
+        """Return the name under which any of the wallets is listed."""
+        return name_wallet((*self.others, self.summary or wallet), wallet)
 
     @property
     def accounts(self) -> tuple[WalletAccount, ...]:
@@ -119,22 +153,39 @@ class Wallets:
         """Reload all files and select an account by number, by default the same one. Sets ``problem`` on failure."""
         if number is None:
             number = self.account.number if self.account is not None else 0
-        found: Sequence[WalletAccount] = ()
-        self.problem = None
-        self.name = ""
         self._state = self._get_state()
-        try:
-            if self.throwaway is not None:
-                found = self._all
-            elif self.keystore.exists():
-                self.name, found = self.keystore.get_public()
-        except StorageError as error:
-            self.problem = error
-        self._all = tuple(found)
+        if self.throwaway is None:
+            self._read_wallet()
+        open_path = None if self.summary is None else self.summary.path
+        self.others = tuple(entry for entry in list_quietly(self.keystore.path.parent) if entry.path != open_path)
         self.chosen = next((index for index, account in enumerate(self.accounts) if account.number == number), 0)
         self.address_book.reload()
         self.labels.reload()
         self.schedule.reload()
+
+    def _read_wallet(self) -> None:
+        """Read the wallet's file, and lock if its keys are no longer the same."""
+        keystore = self.keystore  # once, since a thread may replace it
+        summary, self.problem = read_wallet(keystore) if keystore.exists() else (None, None)
+        self.summary = summary
+        self._all = () if summary is None else summary.accounts
+        if self.problem is None:
+            first_address = None if summary is None else summary.first_address
+            if keystore.first_address not in (None, first_address):
+                self.lock()
+            keystore.first_address = first_address
+
+    def guard(self, action: Callable[P, T]) -> Callable[P, T]:
+        """Tie a dialog's action to the wallet that is open now. With any other, it raises WalletReplaced."""
+        selected = self.keystore.path, self.keystore.first_address
+
+        def guarded(*args: P.args, **kwargs: P.kwargs) -> T:
+            self.poll()
+            if (self.keystore.path, self.keystore.first_address) != selected:
+                raise WalletReplaced
+            return action(*args, **kwargs)
+
+        return guarded
 
     def poll(self) -> None:
         """Reload if another process has changed the files."""
@@ -143,8 +194,8 @@ class Wallets:
 
     def _get_state(self) -> tuple[object, ...]:
         folder = self.keystore.path.parent
-        paths = (self.keystore.path, *(folder / name for name in (CONTACTS_FILE, LABELS_FILE, SCHEDULE_FILE)))
-        return tuple(_get_stamp(path) for path in paths)
+        names = (self.keystore.path.name, *find_files(folder), CONTACTS_FILE, LABELS_FILE, SCHEDULE_FILE)
+        return tuple(read_stamp(folder / name) for name in names)
 
     def get_all(self) -> tuple[WalletAccount, ...]:
         """Return all accounts by number, including hidden ones."""
@@ -154,6 +205,11 @@ class Wallets:
         """Return the names of all known addresses. The user's accounts take precedence over the address book."""
         labels = {contact.address: contact.label for contact in self.contacts}
         return labels | {account.address: account.label for account in self.get_all()}
+
+    def get_holders(self, world: World) -> Holders:
+        """Return the names of a run's addresses, including the user's own labels."""
+        kinds = {account.address: get_kind(account) for account in self.get_all()}
+        return Holders(world, self.get_labels(), kinds=kinds)
 
     def find_address(self, text: str, find_in_run: Callable[[str], Address | None] = lambda _: None) -> Address:
         """Resolve an address, an account's name or number, a contact's name, or else a name in a run.
@@ -256,10 +312,13 @@ class Wallets:
     def list_wallets(self) -> tuple[WalletSummary, ...]:
         return list_wallets(self.keystore)
 
-    def switch(self, path: Path) -> None:
-        """Lock this wallet and switch to another."""
-        if path != self.keystore.path:
-            self._open_keystore(self.keystore.at(path))
+    def switch(self, selected: WalletSummary) -> None:
+        """Lock this wallet and switch to another. Raises WalletReplaced."""
+        keystore = self.keystore.at(selected.path)
+        if read_summary(keystore).first_address != selected.first_address:
+            raise WalletReplaced
+        if selected != self.summary:
+            self._open_keystore(keystore)
 
     def rename_wallet(self, name: str) -> None:
         """Rename the wallet. Raises InvalidInput, StorageError."""
@@ -271,6 +330,7 @@ class Wallets:
         """Delete the wallet's file and backup, then switch to another wallet if there is one. Raises StorageError."""
         from app.run.destroying import erase_wallet  # slow import
 
+        self.poll()  # if this request is refused, the next question shows what has changed
         erase_wallet(self.keystore, confirmed)
         rest = self.list_wallets()
         self._open_keystore(self.keystore.at(rest[0].path if rest else get_free_path(self.keystore)))
@@ -286,7 +346,7 @@ class Wallets:
         return count
 
     def _get_free_keystore(self) -> Keystore:
-        return self.keystore.at(get_free_path(self.keystore)) if self.keystore.exists() else self.keystore
+        return self.keystore.at(get_free_path(self.keystore) if self.keystore.exists() else self.keystore.path)
 
     def _open_keystore(self, keystore: Keystore, number: int = 0) -> None:
         self.lock()
@@ -316,7 +376,6 @@ class Wallets:
         """Re-encrypt the wallet with a new password. Slow on purpose. Raises WrongPassword, WeakPassword, …"""
         self.keystore.change_password(old, new)
         self._password = None if self.is_locked else PasswordMark(new)
-        self._state = self._get_state()
 
     def set_auto_lock(self, minutes: int) -> None:
         """Set the minutes without input after which the wallet locks. Raises InvalidInput, StorageError."""
@@ -347,15 +406,15 @@ class Wallets:
         """Add a watch-only account. Raises InvalidAddress, InvalidInput, ExistingFile, StorageError."""
         return self._choose(self.keystore.add_watch_only(address, label))
 
-    def rename_account(self, number: int, label: str) -> None:
+    def rename_account(self, account: WalletAccount, label: str) -> None:
         """Rename an account. Raises InvalidInput, StorageError."""
-        self.keystore.rename_account(number, label)
-        self.reload(number)
+        self.keystore.rename_account(account, label)
+        self.reload(account.number)
 
-    def hide_account(self, number: int, *, is_hidden: bool) -> None:
+    def hide_account(self, account: WalletAccount, *, is_hidden: bool) -> None:
         """Hide an account, or show it again. Raises InvalidInput, StorageError."""
-        self.keystore.hide_account(number, is_hidden=is_hidden)
-        self.reload(number)
+        self.keystore.hide_account(account, is_hidden=is_hidden)
+        self.reload(account.number)
 
     def add_policy(self, policy: Policy, label: str) -> WalletAccount:
         """Add a multisig or time-locked account. Raises InvalidTransaction, …"""
@@ -371,10 +430,7 @@ class Wallets:
 
     def get_signer(self, account: WalletAccount) -> WalletAccount | None:
         """Return the account whose key can sign alone; None if more signatures are needed or the key is elsewhere."""
-        if account.policy is None:
-            return account if account.path is not None else None
-        signers = self.get_signers(account.policy)
-        return signers[0] if account.policy.threshold == 1 and signers else None
+        return find_signer(account, self.get_all())
 
     def sign_proposal(self, proposal: MultisigProposal) -> MultisigProposal:
         """Add the missing signatures that this wallet can make. Raises WalletLocked, DamagedFile."""
@@ -433,7 +489,7 @@ class Wallets:
 
     def _get_unlocked(self) -> Unlocked:
         if self.is_locked or self._unlocked is None:
-            raise WalletLocked("The wallet is locked. Unlock it with its password.")
+            raise WalletLocked(f"The {self.noun} is locked. Unlock it with its password.")
         return self._unlocked
 
 
@@ -447,9 +503,14 @@ def choose_word_positions(word_count: int, count: int = 3) -> tuple[int, ...]:
     return tuple(sorted(secrets.SystemRandom().sample(range(word_count), count)))
 
 
-def _get_stamp(path: Path) -> tuple[int, int] | None:
-    try:
-        status = path.stat()
-    except OSError:
-        return None
-    return status.st_mtime_ns, status.st_ino
+def find_signer(account: WalletAccount, accounts: Sequence[WalletAccount]) -> WalletAccount | None:
+    """Return the one of a wallet's accounts whose key can sign alone for ``account``, if there is one."""
+    if account.policy is None:
+        return account if account.path is not None else None
+    signers = (signer for signer in accounts if signer.public_key in account.policy.public_keys)
+    return next(signers, None) if account.policy.threshold == 1 else None
+
+
+def get_kind(account: WalletAccount) -> HolderKind:
+    """Return whether an account is only watched or the wallet has its key."""
+    return "watched" if account.is_watch_only else "own account"

@@ -63,8 +63,9 @@ def rename_account(app: WalletProgram) -> None:
     account = need_wallet(app)
     lead = f"Only the name in this wallet changes. The address stays {write_account(account, app.ledger)}."
 
+    @app.wallets.guard
     def rename(values: Values) -> None:
-        app.wallets.rename_account(account.number, values["label"])
+        app.wallets.rename_account(account, values["label"])
 
     app.push_screen(
         Dialog(
@@ -81,17 +82,17 @@ def rename_account(app: WalletProgram) -> None:
 
 def hide_account(app: WalletProgram) -> None:
     account = need_wallet(app)
-    app.wallets.hide_account(account.number, is_hidden=True)
+    app.wallets.hide_account(account, is_hidden=True)
     app.show_notice(f"{clean(account.label, 40)} is hidden. To show it again, open the menu (e).")
 
 
 async def unhide_account(app: WalletProgram) -> None:
-    hidden = [account for account in app.wallets.get_all() if account.is_hidden]
-    items = [Choice(str(account.number), account.label, write_account(account, app.ledger)) for account in hidden]
+    hidden = {str(account.number): account for account in app.wallets.get_all() if account.is_hidden}
+    items = [Choice(key, account.label, write_account(account, app.ledger)) for key, account in hidden.items()]
     if not items:
         raise ChainroomError("There are no hidden accounts.")
     if (chosen := await app.push_screen_wait(ChoiceDialog("Show a hidden account", items))) is not None:
-        app.wallets.hide_account(int(chosen), is_hidden=False)
+        app.wallets.hide_account(hidden[chosen], is_hidden=False)
 
 
 # Multisig and time-locked accounts ------------------------------------------------------------------------------------
@@ -138,13 +139,14 @@ def _read_policy(app: WalletProgram, text: str) -> Policy:
     threshold = first.partition(" ")[0]
     if not (threshold.isascii() and threshold.isdecimal()):
         raise InvalidInput("first line", first, "the number of keys that must sign, such as 2")
-    signers = [account.label for account in app.wallets.get_all() if account.public_key]
+    signers = {account.label: account.address_text for account in app.wallets.get_all() if account.public_key}
     not_before_us = 0
     if lines and lines[-1].startswith(UNTIL) and lines[-1] not in signers:
         not_before_us = parse_time(lines.pop().removeprefix(UNTIL), app.payments.session.now_us)
     if not 1 <= len(lines) <= MAX_POLICY_KEYS:
         raise InvalidInput("number of keys", len(lines), f"1 to {MAX_POLICY_KEYS}, one per line")
-    return app.wallets.build_policy(int(threshold[:9]), lines, not_before_us)
+    keys = [signers.get(line, line) if line.isdecimal() else line for line in lines]  # the form lists names
+    return app.wallets.build_policy(int(threshold[:9]), keys, not_before_us)
 
 
 async def add_locked(app: WalletProgram) -> None:
@@ -169,6 +171,7 @@ async def add_locked(app: WalletProgram) -> None:
 def _name_policy(app: WalletProgram, policy: Policy, label: str) -> None:
     lead = f"The account's address is:\n{write_address(policy.address, app.ledger)}\n\n{NEEDS_BACKUP}"
 
+    @app.wallets.guard
     def add(values: Values) -> None:
         app.wallets.add_policy(policy, values["label"])
 

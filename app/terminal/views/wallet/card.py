@@ -7,7 +7,6 @@ from app.base.commands import name_key
 from app.base.formatting import format_amount
 from app.base.models import Tone
 from app.base.storage.accounts import WalletAccount
-from app.base.storage.errors import StorageError
 from app.base.storage.persistence import PERSISTENCE
 from app.base.text import wrap
 from app.figures.wallet import Asset
@@ -18,6 +17,7 @@ from app.terminal.wallet_dialogs.widgets import Line, Span
 from app.terminal.widgets.keys import Offer
 from app.views.wallet.balances import AccountView
 from app.views.wallet.payment_history import describe_keys
+from app.views.wallet.wallet import Wallets
 
 NOT_SAVED: Final = "Not saved: changes are lost when this tab closes."
 
@@ -40,6 +40,8 @@ def build_card(
     paying = _offer("s send", "f get coins", tone="tab") if can_pay and not is_sending else []
     listed = " · ".join(f"{token.whole}{token.fraction} {token.label}" for token in tokens)
     more: list[Line] = [[("tokens    ", "muted"), (listed, "strong")]] if tokens else []
+    if app.wallets.is_one_of_several and is_own:
+        more.append([("wallet    ", "muted"), (app.wallets.name, "strong")])
     if account.policy is not None:
         more.append([("keys      ", "muted"), (describe_keys(account), "text")])
     if app.wallets.throwaway is not None and is_own:
@@ -58,9 +60,10 @@ def build_card(
     ]
 
 
-def build_invitation(problem: StorageError | None) -> list[Line]:
+def build_invitation(wallets: Wallets) -> list[Line]:
     """Return what the view says while there is no account."""
-    first = "You have no wallet yet."
+    problem = wallets.problem
+    first = "No wallet is open. Switch to one in the menu (e)." if wallets.others else "You have no wallet yet."
     rest = [
         "",
         "Get coins and pay at once, from a throwaway account",  # short enough to fit next to a lesson
@@ -69,7 +72,7 @@ def build_invitation(problem: StorageError | None) -> list[Line]:
     ]
     if problem:
         reasons = wrap(f"{problem.describe()}.", 66)
-        first = "This wallet file cannot be read."
+        first = f"The {wallets.noun} cannot be read." if wallets.others else "This wallet file cannot be read."
         rest = [*reasons[:3], f"Press {name_key('wallet.restore')} to restore its keys from the phrase."]
     lines: list[Line] = [[(text, "text")] for text in rest]
     if PERSISTENCE.problem:

@@ -242,7 +242,7 @@ class WalletView(Panels, View):
             }
         )
         if account is None:
-            self.query_one("#wallet-invitation", Lines).show(build_invitation(wallets.problem))
+            self.query_one("#wallet-invitation", Lines).show(build_invitation(wallets))
             return
         views = [payments.compute_account(account.address) for account in accounts]
         self.view = view = views[accounts.index(account)]
@@ -281,7 +281,7 @@ class WalletView(Panels, View):
             self.query_one("#do-lock", Button).label = "unlock l" if wallets.is_locked else "lock l"
             if wallets.has_timed_out:
                 self.app.show_notice(
-                    "The wallet locked itself after a time without input. "
+                    f"The {wallets.noun} locked itself after a time without input. "
                     f"Press {describe_way(self.app, 'wallet.lock')} to unlock it."
                 )
 
@@ -332,7 +332,7 @@ class WalletView(Panels, View):
         has_lists = self.active or not self._is_folded
         self.query_one("#wallet-upper").styles.height = max(rows, LIST_ROWS) if has_lists else rows
         self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, holdings))
-        names = holders.labels, holders.participants
+        names = holders.labels, holders.participants, self.app.wallets.contacts
         if self.is_new("known", (names, self.app.wallets.accounts, account)):
             self.form.offer(list_recipients(self.app, holders, account))
         self.form.show(account, view.balance, holdings, self._fees, hindrance)
@@ -365,23 +365,23 @@ class WalletView(Panels, View):
         """Edit the selected contact, or add one: the other side of the selected payment, if it has no name yet."""
         contacts = self.app.wallets.contacts
         payment = self.get_payment()
-        label = ""
+        edited = None
         address = None
         if self.contacts.has_focus and self.contacts.cursor < len(contacts) and not is_new:
-            label = contacts[self.contacts.cursor].label
-            address = contacts[self.contacts.cursor].address
+            edited = contacts[self.contacts.cursor]
+            address = edited.address
         elif self.history.has_focus and payment is not None and payment.other is not None and not is_new:
             is_known = get_holders(self.app, self.app.payments.world).get(payment.other) is not None
             address = None if is_known else payment.other
         written = write_address(address, self.app.ledger) if address is not None else ""
-        self.app.push_screen(ContactDialog(self.app.wallets.address_book, label, written))
+        self.app.push_screen(ContactDialog(self.app.wallets.address_book, edited, written))
 
     @on(VirtualTable.RowOpened, "#wallet-contacts")
     def on_contact_opened(self, event: VirtualTable.RowOpened) -> None:
         event.prevent_default()
         if event.row < len(self.app.wallets.contacts):
             contact = self.app.wallets.contacts[event.row]
-            self.form.fill(self.form.get_name(contact.address) or contact.label)
+            self.form.fill(self.form.get_name(contact.address) or write_address(contact.address, self.app.ledger))
             self.start_payment()
             self.form.enter()
 

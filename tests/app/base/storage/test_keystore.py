@@ -164,8 +164,8 @@ def test_rejects_duplicate_accounts_and_labels(made: Keystore) -> None:
 
 
 def test_account_is_renamed(made: Keystore) -> None:
-    made.rename_account(0, "Omar")
-    made.rename_account(0, "Omar")
+    made.rename_account(made.get_account(0), "Omar")
+    made.rename_account(made.get_account(0), "Omar")
     assert made.get_account(0).label == "Omar"
     with pytest.raises(InvalidInput, match=r"account: 'Maya' is not allowed; allowed: 0 \(Omar\)"):
         made.get_account("Maya")
@@ -264,7 +264,7 @@ def test_any_changed_byte_is_damage_not_a_wrong_password(made: Keystore) -> None
 
 
 def test_damaged_wallet_is_read_from_its_backup(made: Keystore) -> None:
-    made.rename_account(0, "Omar")
+    made.rename_account(made.get_account(0), "Omar")
     made.path.write_bytes(made.path.read_bytes()[:100])
     notices: list[str] = []
     again = Keystore(made.path, cost=CHEAPEST, on_notice=notices.append)
@@ -485,7 +485,7 @@ def test_a_full_disk_leaves_the_wallet_as_it_was(made: Keystore, monkeypatch: py
 
     changes: list[Callable[[], object]] = [
         lambda: made.change_password(PASSWORD, OTHER),
-        lambda: made.rename_account(0, "Other"),
+        lambda: made.rename_account(made.get_account(0), "Other"),
         lambda: made.rename("Other"),
         lambda: made.add_account(made.unlock(PASSWORD), "Second"),
     ]
@@ -519,7 +519,7 @@ def test_a_symlink_and_its_target_are_the_same_wallet(made: Keystore, tmp_path: 
     (tmp_path / "linked").mkdir()
     linked = made.at(tmp_path / "linked" / "wallet.json")
     linked.path.symlink_to(made.path)
-    linked.rename_account(0, "Again")
+    linked.rename_account(linked.get_account(0), "Again")
     made.path.write_bytes(made.path.read_bytes()[:50])
     assert [account.label for account in linked.get_accounts()] == ["Maya"], "the backup beside the file it leads to"
     delete_database(linked.path)

@@ -27,7 +27,7 @@ def test_an_empty_directory_has_no_wallet_and_room_for_the_first(tmp_path: Path)
     assert list_wallets(keystore) == ()
     assert get_free_path(keystore) == keystore.path
     with pytest.raises(InvalidInput, match="there is no wallet yet"):
-        find_wallet(keystore, "Work")
+        find_wallet(list_wallets(keystore), "Work")
 
 
 def test_wallets_are_listed_by_number_with_their_names(first: Keystore) -> None:
@@ -39,7 +39,7 @@ def test_wallets_are_listed_by_number_with_their_names(first: Keystore) -> None:
         ("wallet-2.json", "Work [/x] ../.."),
         ("wallet-3.json", "Wallet 3"),
     ]
-    assert find_wallet(first, " Work [/x] ../.. ") == entries[1]
+    assert find_wallet(list_wallets(first), " Work [/x] ../.. ") == entries[1]
     with pytest.raises(InvalidInput, match="no other wallet"):
         check_name_is_free(first, "Wallet 3")
     first.delete()

@@ -40,8 +40,8 @@ def test_a_payment_is_due_from_its_scheduled_time(schedule: Schedule) -> None:
 def test_only_one_of_two_processes_sends_a_payment(schedule: Schedule, tmp_path: Path) -> None:
     entry = schedule.add("aa", MAYA, RENT, "slow", 100, None)
     other = Schedule(tmp_path / SCHEDULE_FILE)
-    assert other.remove(entry.number)
-    assert not schedule.remove(entry.number)
+    assert other.remove(entry)
+    assert not schedule.remove(entry)
     assert schedule.entries == ()
 
 

@@ -87,7 +87,7 @@ def test_a_second_wallet_is_stored_beside_the_first(wallets: Wallets, tmp_path: 
     assert [entry.name for entry in wallets.list_wallets()] == ["Wallet", "Work"]
     assert wallets.settings is not None
     assert wallets.settings["wallet"] == "wallet-2.json"
-    wallets.switch(tmp_path / "wallet.json")
+    wallets.switch(wallets.list_wallets()[0])
     assert wallets.is_locked
     assert wallets.accounts == (old,)
     wallets.rename_wallet("Home")
@@ -135,12 +135,12 @@ def test_only_the_new_password_unlocks_after_a_change(wallets: Wallets) -> None:
 def test_hidden_accounts_keep_their_names_and_come_back(wallets: Wallets) -> None:
     main = wallets.accounts[0]
     savings = wallets.add_account("Savings")
-    wallets.hide_account(savings.number, is_hidden=True)
+    wallets.hide_account(savings, is_hidden=True)
     assert wallets.accounts == (main,)
     assert wallets.get_labels()[savings.address] == "Savings"
     with pytest.raises(StorageError, match="your only visible account"):
-        wallets.hide_account(main.number, is_hidden=True)
-    wallets.hide_account(savings.number, is_hidden=False)
+        wallets.hide_account(main, is_hidden=True)
+    wallets.hide_account(savings, is_hidden=False)
     assert [account.label for account in wallets.accounts] == ["Maya", "Savings"]
 
 
@@ -158,7 +158,7 @@ def test_sees_changes_made_by_another_process(wallets: Wallets, tmp_path: Path) 
 def test_adds_watches_and_renames_accounts(wallets: Wallets) -> None:
     savings = wallets.add_account("Savings")
     assert wallets.account == savings
-    wallets.rename_account(savings.number, "Rainy days")
+    wallets.rename_account(savings, "Rainy days")
     assert [account.label for account in wallets.accounts] == ["Maya", "Rainy days"]
 
 
@@ -186,7 +186,7 @@ def test_the_address_book_persists_and_rejects_invalid_addresses(wallets: Wallet
         wallets.address_book.add("Ines", address[:-1] + ("q" if address[-1] != "q" else "p"))
     with pytest.raises(InvalidInput, match="label"):
         wallets.address_book.add("\x1b[2J", address)
-    wallets.address_book.remove("Omar")
+    wallets.address_book.remove(wallets.contacts[0])
     assert Wallets(wallets.keystore).contacts == ()
 
 

@@ -91,14 +91,14 @@ async def test_every_menu_item_opens_in_both_sizes_and_closes_on_a_click(home: P
         check_harmless(player.text)
         player.wallet.form.fill("cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l", "1")
         wallets.address_book.add("[/x][bold]", "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")
-        wallets.rename_account(0, "[/x] [red]Maya")
+        wallets.rename_account(wallets.get_all()[0], "[/x] [red]Maya")
         wallets.rename_wallet("[link=x][/x]")
         wallets.labels.set_transaction_label(player.payments[0].id, HOSTILE[:200].replace("\ud800", ""))
         wallets.create(Secret(OTHER_PHRASE), Secret(PASSWORD), name="[@click=app.quit]")
-        wallets.switch(home / "wallet.json")
+        wallets.switch(wallets.list_wallets()[0])
         wallets.unlock(Secret(PASSWORD))
         hidden = wallets.add_account("[/x] hidden")
-        wallets.hide_account(hidden.number, is_hidden=True)
+        wallets.hide_account(hidden, is_hidden=True)
         sender = wallets.accounts[0].address
         wallets.schedule.add(player.app.payments.chain_name, sender, (Transfer(BAKERY, 1),), "slow", None, 900)
         await player.pause()
@@ -612,7 +612,7 @@ async def test_two_wallets_pay_from_a_multisig_account(home: Path, size: tuple[i
         await player.press("escape")
         await player.home_again()
         assert ChainroomApp().unfinished == (home / "half.json").read_text(), "the next start still knows it"
-        wallets.switch(home / "wallet-2.json")
+        wallets.switch(wallets.list_wallets()[1])
         wallets.unlock(Secret(PASSWORD))
         await choose(player, "open_proposal")
         await write(player, (home / "half.json").read_text())
@@ -622,7 +622,7 @@ async def test_two_wallets_pay_from_a_multisig_account(home: Path, size: tuple[i
         await player.see("It has enough signatures")
         await player.sign()
         await player.home_again()
-        wallets.switch(home / "wallet.json")
+        wallets.switch(wallets.list_wallets()[0])
         wallets.chosen = 1
         await player.advance_until(lambda: player.payments and player.payments[0].state == "confirmed")
         assert player.payments[0].memo == "rent"
