@@ -1,5 +1,6 @@
 """An isolated command line: each test has its own home, no terminal, and none of the user's variables."""
 
+import re
 from collections.abc import Callable
 from pathlib import Path
 
@@ -42,8 +43,9 @@ def check_failure() -> CheckFailure:
     def check(result: Result, message: str, code: int = 1) -> None:
         assert result.exit_code == code, result.output
         assert result.stdout == ""
-        assert result.stderr.startswith("chainroom: ")
-        assert result.stderr.count("\n") == 1
+        error = re.sub(r"\Anote: Using the wallet .*\n", "", result.stderr)  # named if there are several
+        assert error.startswith("chainroom: ")
+        assert error.count("\n") == 1
         assert message in result.stderr
         assert "Traceback" not in result.stderr
 

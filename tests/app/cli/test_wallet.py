@@ -389,3 +389,29 @@ def test_send_warns_of_a_lookalike(chainroom: Chainroom, run: str) -> None:
     assert f"[{twin[8:-4]}]" in second.stderr
     assert "You pay 2 CR" in second.stderr
     assert json.loads(second.stdout)["amount"] == 2 * 10**9
+
+
+def test_the_memo_option_fills_in_the_lines_without_one(chainroom: Chainroom, run: str, tmp_path: Path) -> None:
+    (tmp_path / "list.csv").write_text("Mei,1\nOmar,2,lunch\n")
+    chainroom("wallet", "send", "Main", "100", "--faucet", "--run", run)
+    options = ("--many", tmp_path / "list.csv", "--memo", "refund", "--run", run, "--password-stdin")
+    assert "refund" in chainroom("wallet", "send", *options, stdin=PASSWORD).stderr
+    chainroom("wallet", "history", "--run", run, "--csv", tmp_path / "history.csv")
+    history = (tmp_path / "history.csv").read_text("utf-8")
+    assert re.search("Mei.*refund", history)
+    assert re.search("Omar.*lunch", history)
+
+
+@pytest.mark.needs("pseudo-terminals")
+def test_restore_reads_all_lines_of_a_pasted_phrase(home: Path, tmp_path: Path) -> None:
+    import pexpect
+
+    (tmp_path / "password").write_text(PASSWORD)
+    arguments = ["-m", "app", "wallet", "restore", "--password-file", str(tmp_path / "password")]
+    with pexpect.spawn(sys.executable, arguments, encoding="utf-8", timeout=PATIENCE_S) as child:
+        child.expect("Words:")
+        child.send(
+            "\r".join(f"{number:2}  {word}" for number, word in enumerate(WORDS.split(), 1))
+        )  # no last line break
+        child.expect(pexpect.EOF)
+    assert encode_address(KEY.address) in child.before

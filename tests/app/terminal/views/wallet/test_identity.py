@@ -1,0 +1,129 @@
+"""On the Wallet screen, an action applies to the wallet, account or contact that the user sees."""
+
+import pytest
+
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.terminal.wallet_dialogs.dialogs import ContactDialog
+from chain.ledger.actions import Transfer
+from chain.units import COIN
+from chain.wallet.address import decode_address
+from chain.wallet.secret import Secret
+from tests.app.terminal.views.wallet.test_menu import OTHER_PHRASE, choose, fill
+from tests.helpers.wallet_player import PASSWORD, play, play_with_coins
+
+FIRST = "cr1qh0c7q29twyxfhzg32fskp5jsv59e98nnd05ft5"
+SECOND = "cr1qdx66gjzvm7wymf7u28j9r3z6jwek8nn7xfa5pf"
+
+
+@pytest.fixture
+def home(tmp_path, monkeypatch):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    return tmp_path
+
+
+def create_club(path):
+    keystore = Keystore(path, cost=CHEAPEST)
+    with keystore.replacing() as new:
+        new.create(Secret(OTHER_PHRASE), Secret(PASSWORD), name="Club", label="Dues")
+    return keystore
+
+
+async def test_reusing_the_name_of_a_contact_asks_first(home):
+    async with play_with_coins(home, (120, 36)) as player:
+        book = player.app.wallets.address_book
+        sam = book.add("Sam", FIRST)
+        book.add("Baker", SECOND)
+        second = decode_address(SECOND)
+        for row, button, expected in (
+            (0, "Keep both", (sam, ("Sam (2)", second))),
+            (1, "Replace it", (("Sam", second),)),
+        ):
+            before = book.contacts
+            await player.see(before[row].label)
+            player.wallet.contacts.focus()
+            player.wallet.contacts.cursor = row
+            await player.press("k")
+            await player.expect(ContactDialog)
+            await fill(player, "Sam", SECOND)
+            await player.see("This name is taken", FIRST)
+            assert book.contacts == before
+            await player.click(button)
+            await player.home_again()
+            assert book.contacts == expected
+
+
+async def test_the_send_form_takes_what_it_suggests(home):
+    async with play_with_coins(home) as player:
+        wallets = player.app.wallets
+        wallets.address_book.add("Omar Haddad", FIRST)
+        contact = wallets.address_book.add("rent", SECOND)
+        await player.press("W")
+        await player.type("Rent")
+        await player.press("tab")
+        await player.type("0xD0E1189e2CdB48728740C060877e788d87Bd5887")
+        await player.click("Add for Ethereum")
+        await player.home_again()
+        watched = wallets.account
+        assert watched.is_watch_only
+        form = player.wallet.form
+        await player.press("[", "s", *"Omar")
+        await player.see("person")
+        assert "Haddad" not in player.text
+        await player.press("space", "H")
+        await player.see("Omar Haddad")
+        await player.press("tab", "3")
+        assert form.read()[0].payment.recipient == decode_address(FIRST)
+        for recipient in (watched, contact):
+            form.fill(recipient.label, "3")
+            assert form.read()[0].payment.recipient == recipient.address
+        form.fill("RENT", "3")
+        await player.see("fits 2 names")
+
+
+async def test_a_scheduled_payment_names_the_wallet_that_it_waits_for(home):
+    async with play_with_coins(home) as player:
+        wallets = player.app.wallets
+        create_club(home / "wallet-2.json").add_watch_only(wallets.account.address_text, "Maya")
+        await player.see("wallet    Wallet")
+        player.app.payments.schedule(wallets.account, (Transfer(decode_address(FIRST), 7 * COIN),), "normal", "in 5s")
+        await choose(player, "switch_wallet")
+        await player.type("Club")
+        await player.press("enter")
+        await player.see("wallet    Club")
+        await player.press("l")
+        await player.see("Unlock the wallet “Club”")
+        await fill(player, PASSWORD)
+        await player.home_again()
+        await player.advance(10)
+        await player.see("A scheduled payment is due.", "“Wallet”")
+        await choose(player, "list_scheduled")
+        await player.see("from the wallet “Wallet”")
+
+
+@pytest.mark.parametrize(("action", "answer"), [("delete_wallet", "delete"), ("rename_wallet", "Mine")])
+async def test_a_wallet_that_replaces_the_one_in_a_dialog_is_left_alone(home, action, answer):
+    async with play_with_coins(home) as player:
+        await choose(player, action)
+        await player.type(answer)
+        club = create_club(home / "wallet.json")
+        await player.press("enter")
+        await player.see("Another program has")
+        await player.press("escape")
+        await player.see("Dues · locked")
+        assert club.get_public()[0] == "Club"
+
+
+async def test_a_wallet_behind_a_throwaway_account_can_be_opened_but_not_deleted(home):
+    async with play(home, scenario="quiet") as player:
+        await player.press("3", "f")
+        await player.see("Throwaway · ")
+        create_club(home / "wallet.json")
+        await player.until(lambda: player.app.wallets.others)
+        await choose(player, "delete_wallet")
+        await player.see("No wallet is open.")
+        await choose(player, "switch_wallet")
+        await player.see("○ Club")
+        await player.press("enter")
+        await player.click("Give it up")
+        await player.see("Dues · locked")
