@@ -1,6 +1,7 @@
 """``chainroom wallet``: shared functions and the table of its commands."""
 
 import math
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -107,6 +108,14 @@ def suggest_command(keystore: Keystore, *words: str) -> str:
     if entry is not None and (len(entries) > 1 or _get_meta().get(_WALLET)):
         return name_command("wallet", "--wallet", name_for_command(entries, entry), *words)
     return name_command("wallet", *words)
+
+
+def _drop_default(ctx: click.Context, _: click.Parameter, text: str) -> str | None:
+    """Return None for the default account, so that it is never compared with labels."""
+    return None if ctx.get_parameter_source("account") is click.core.ParameterSource.DEFAULT else text
+
+
+account_option = partial(click.option, "--account", default="0", show_default=True, callback=_drop_default)
 
 
 def find_account(keystore: Keystore, text: str | None) -> WalletAccount:

@@ -22,6 +22,7 @@ from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.wallet import (
     LIMIT_BYTES,
+    account_option,
     find_account,
     get_fields,
     open_keystore,
@@ -189,7 +190,7 @@ def show_address(
 
 @wallet.command("sign")
 @click.argument("message")
-@click.option("--account", help="Account that signs, by number or label [default: the first one]")
+@account_option(help="Account that signs, by number or label.")
 @password_options
 def sign_text(message: str, account: str | None, password: PasswordSource) -> None:
     """Sign MESSAGE (- for standard input) and print the signed text.

@@ -17,7 +17,7 @@ from app.base.storage.texts import read_data
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
-from app.cli.wallet import LIMIT_BYTES, find_account, get_fields, open_wallets, suggest_command, wallet
+from app.cli.wallet import LIMIT_BYTES, account_option, find_account, get_fields, open_wallets, suggest_command, wallet
 from app.cli.wallet.preview import print_list, print_preview
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.run.address_holders import Holders
@@ -177,7 +177,7 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
     type=click.Path(path_type=Path),
     help="File of payments to send at once, one per line: recipient, amount, memo.",
 )
-@click.option("--account", help="Account that pays, by number or label [default: the first one]")
+@account_option(help="Account that pays, by number or label.")
 @click.option("--faucet", is_flag=True, help="Pay from the faucet instead. Needs no password.")
 @click.option("--memo", default="", help="Public note. With --many, it is used for the lines that have no memo.")
 @click.option("--tip", type=click.IntRange(0, 10**9), default=NORMAL_TIP, help="Tip in units per gas.")

@@ -34,7 +34,7 @@ COMMANDS = {
     "cli.wallet.payments:send_coins": "pay_by_command",
     "cli.wallet.multisig:_send": Unplayed("It saves with SavedRun.go_on, as wallet send does"),
     "cli.wallet.payments:show_history": Unplayed("--csv --force uses write_csv, as saves export does"),
-    "cli.wallet.accounts:_delete_wallet": "delete_wallet_by_command",
+    "cli.wallet.accounts:manage_wallets": "delete_wallet_by_command",
     "cli.lesson:start_lesson": "resume_lesson_by_command",
     "cli.lesson:write_scorm": "write_over_lesson_file",
     "cli.lesson:assign_lesson": Unplayed("--force uses _write_list, as lesson scorm does"),
