@@ -18,7 +18,7 @@ from app.cli.slips.values import get_kind, is_accepted
 BAD = "?/?"
 ANY_TEXT = {
     *("--allow-host", "--memo", "--search", "--column", "--student", "--label", "--rename", "--new"),
-    *("join --name", "create --name", "restore --name"),
+    *("join --name", "create --name", "restore --name", "import --name"),
 }
 """Options that have no bad value."""
 ADDRESSES = {"--dask", "--esplora", "serve --address"}
