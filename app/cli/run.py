@@ -8,7 +8,7 @@ import click
 import msgspec
 
 from app.base.formatting import format_amount, plural
-from app.base.storage.errors import ExistingFile, MissingFile
+from app.base.storage.errors import ExistingFile
 from app.base.storage.saves import check_name, make_identity
 from app.cli.base import (
     fault_option,
@@ -27,7 +27,15 @@ from app.cli.completion import offer
 from app.cli.idle_keys import note_events, note_idle_keys
 from app.cli.root import cli
 from app.cli.scenario_options import protocol_file_option, scenario_options
-from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to, sets_chain_id
+from app.cli.sources import (
+    SLICE_EVENTS,
+    note_if_last,
+    read_save,
+    read_scenario,
+    reporting_failure,
+    run_to,
+    sets_chain_id,
+)
 from app.cli.traces import print_trace, printing_trace, read_request, trace_options
 from app.run.destroying import Request, write_save
 from app.run.faults.syntax import add_faults, write_fault
@@ -94,6 +102,7 @@ def run(
         print_report(report, simulation.world.setup.ledger)
     if save is not None:  # last, since a failure must not cost the results
         write_save(open_saves(), save, record(simulation), Request.FORCE if force else None, identity=make_identity())
+        note_if_last(save)
         cache_run(simulation, checkpoints)
         if not as_json:
             print_text(f"saved as {save}")
@@ -108,12 +117,10 @@ def _note_refusals(simulation: Simulation) -> None:
 
 def check_is_free(name: str) -> None:
     """Check that no save has this name, before a long run. Raises ExistingFile, InvalidInput."""
-    try:
-        entry = open_saves().get_entry(name)
-    except MissingFile:
-        return
-    if not entry.is_shipped:
-        raise ExistingFile(f"{entry.path} already exists. Use another name, or --force to overwrite it.")
+    saves = open_saves()
+    if not saves.is_free(check_name(name)):
+        path = saves.get_entry(name).path
+        raise ExistingFile(f"{path} already exists. Use another name, or --force to overwrite it.")
 
 
 def _describe_energy(report: dict[str, Any]) -> str:

@@ -233,6 +233,7 @@ def import_save(source: Path, name: str | None, network: "Side | None", password
     If the file's name is not valid for a save, it gets the nearest one that is free.
     """
     from app.base.storage.saves import CLASS_TABLE, open_save_file, read_save_file
+    from app.cli.sources import note_if_last
     from app.run.saves import transfer
     from app.run.saves.saved_classes import name_serve, name_with_saves
     from chain.replay import read
@@ -248,6 +249,7 @@ def import_save(source: Path, name: str | None, network: "Side | None", password
     else:
         name = transfer.import_save(found, source, name, overwrite=force)
     print_text(f"imported as {name}")
+    note_if_last(name)
     imported = transfer.import_record(found, document, network)
     if imported is not None and imported.has_choice:
         again = ("saves", "import", str(source), "--name", name, "--force", "--network", "file")
@@ -277,8 +279,8 @@ def delete_save(name: str, yes: bool) -> None:
     entry = found.get_entry(name)
     if not yes and not sys.stdin.isatty():
         raise click.UsageError("Without a terminal, deleting needs --yes")
-    if class_left := describe_class_left(found, name):
+    if class_left := describe_class_left(found, entry.name):
         note(class_left)
     if not yes:
         click.confirm(f"Delete {entry.name}?", abort=True, err=True)
-    print_text(f"deleted {erase_save(found, name)}")
+    print_text(f"deleted {erase_save(found, entry)}")

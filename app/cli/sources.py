@@ -21,7 +21,7 @@ from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import has_suffix, remove_suffix
 from app.base.storage.installation import name_program
 from app.base.storage.paths import get_shipped_scenarios
-from app.base.storage.saves import BEFORE, LAST, SaveDocument, Saves, read_save_file
+from app.base.storage.saves import BEFORE, LAST, SaveDocument, Saves, check_name, read_save_file
 from app.base.storage.texts import read_text
 from app.cli.base import PROTOCOL_KEY, note, open_saves, show_progress
 from app.cli.idle_keys import note_events, note_file_keys, note_idle_keys
@@ -191,6 +191,12 @@ def read_save(source: str) -> SaveDocument:
         cache_run(line.simulation, checkpoints)
         return record(line.simulation)
     return read_save_file(Path(source)) if is_path(source, _SAVE_SUFFIX) else open_saves_for(source).read(source)
+
+
+def note_if_last(name: str) -> None:
+    """Warn that a save which was just written as ``last`` won't keep that name."""
+    if check_name(name) == LAST:
+        note(f"“{LAST}” always means the last run, so the next run will replace it. To keep it, use another name.")
 
 
 def open_saves_for(name: str) -> Saves:

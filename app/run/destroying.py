@@ -1,7 +1,8 @@
 """The only code that removes or replaces a save, a journal, the record of a class or an export, or deletes a wallet.
 
-It accepts two reasons: the user has asked for it (``Request``), or what remains contains it (``Remains``), which is
-checked here against the files. tests/app/run/test_destroying.py keeps all other code from doing the same.
+A save needs a reason: the user has asked to replace it (``Request``), has confirmed the deletion of this version, or
+what remains contains it (``Remains``). The last two are checked here against the files, under the save's lock.
+tests/app/run/test_destroying.py keeps all other code from doing the same.
 """
 
 from collections.abc import Collection, Iterator
@@ -10,7 +11,7 @@ from enum import Enum
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from app.base.storage.atomic import SHARED_MODE, STANDARD_STREAM, explain_errors, write_new, write_whole
+from app.base.storage.atomic import SHARED_MODE, STANDARD_STREAM, explain_errors, remove_file, write_new, write_whole
 from app.base.storage.database import (
     Notice,
     Tables,
@@ -19,7 +20,7 @@ from app.base.storage.database import (
     log_notice,
 )
 from app.base.storage.errors import MissingFile, StorageError
-from app.base.storage.saves import LAST, SUFFIX, SaveDocument, Saves
+from app.base.storage.saves import LAST, SUFFIX, SaveDocument, SaveEntry, Saves
 from app.run.work import contains, holds_work
 from chain.errors import ChainroomError
 from chain.replay import read
@@ -27,6 +28,8 @@ from chain.replay import read
 if TYPE_CHECKING:
     from app.base.storage.keystore import Keystore
     from app.base.storage.wallet_files import WalletSummary
+
+NOT_DELETED = "Nothing was deleted."
 
 
 class Request(Enum):
@@ -38,7 +41,7 @@ class Request(Enum):
     PAY = "wallet send --run"
     FORCE = "--force"
     REVERT = "evm_revert or anvil_reset"
-    DELETE = "a question that has named what goes, or --yes"
+    DELETE = "deleting the class that is in a run"
 
 
 class Remains(NamedTuple):
@@ -70,10 +73,14 @@ def write_save(saves: Saves, name: str, document: SaveDocument, request: Request
     return saves.write(name, document, overwrite=request is not None, **details)
 
 
-def remove_save(saves: Saves, name: str, reason: Request | Remains) -> Path:
-    """Delete a save with its backup, and return its file. Raises WouldLoseWork, StorageError, InvalidInput."""
-    if isinstance(reason, Request):
-        return saves.delete(name)
+def delete_confirmed(saves: Saves, confirmed: SaveEntry) -> Path:
+    """Delete a save with its backup unless it has changed, and return its file. Raises ChangedFile, StorageError."""
+    with saves.hold_unchanged(confirmed, NOT_DELETED):
+        return saves.delete(confirmed.name)
+
+
+def remove_save(saves: Saves, name: str, reason: Remains) -> Path:
+    """Delete a spare save with its backup, and return its file. Raises WouldLoseWork, StorageError, InvalidInput."""
     with saves.lock(name):
         _check(saves, name, reason, None, {})
         return saves.delete(name)
@@ -142,11 +149,11 @@ def erase_wallet(keystore: "Keystore", confirmed: "WalletSummary") -> None:
 
 
 def erase_file(path: Path, on_notice: Notice = log_notice) -> None:
-    """Delete any file of a run or a class after ``Request.DELETE``. A save takes its backup along.
+    """Delete a file that the caller has found to belong to a deleted save or class. A save takes its backup along.
 
     Raises StorageError.
     """
     if path.suffix == SUFFIX:
         delete_database(path, on_notice)
     with explain_errors(path, "cannot be deleted: %s"):
-        path.unlink(missing_ok=True)
+        remove_file(path)

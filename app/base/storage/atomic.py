@@ -15,7 +15,7 @@ import shutil
 import stat
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, StorageError
@@ -170,13 +170,26 @@ def keep_copy(path: Path, keep_as: Path) -> None:
 
 
 def _replace(source: Path, target: Path) -> None:
-    """Rename a file over another. Retries on Windows, where this fails while the target is open."""
+    """Rename a file over another."""
+    _retry(lambda: os.replace(source, target))
+
+
+def remove_file(path: Path) -> None:
+    """Delete a file if it exists, even a write-protected one. Raises OSError."""
+    if sys.platform == "win32" and not path.is_symlink():  # Windows refuses to delete a read-only file
+        with contextlib.suppress(OSError):
+            path.chmod(FILE_MODE)
+    _retry(lambda: path.unlink(missing_ok=True))
+
+
+def _retry(change: Callable[[], None]) -> None:
+    """Replace or delete a file. On Windows, this fails while another program has the file open."""
     for wait_s in _WAITS_S:
         with contextlib.suppress(PermissionError):
-            os.replace(source, target)
+            change()
             return
         time.sleep(wait_s)
-    os.replace(source, target)
+    change()
 
 
 def _sync(descriptor: int) -> None:

@@ -33,6 +33,7 @@ from app.base.storage.atomic import (
     make_directory,
     name_helper,
     read_whole,
+    remove_file,
     remove_leftovers,
     write_whole,
 )
@@ -223,7 +224,7 @@ def delete_database(path: Path, on_notice: Notice = log_notice) -> None:
         remove_leftovers(path)
         for file in (backup_of(path), path):  # the backup first, so that it cannot restore the file
             if os.path.lexists(file):
-                file.unlink(missing_ok=True)
+                remove_file(file)
     if is_link and os.path.exists(target):
         on_notice(f"{path.name} was a link. The file that it led to is kept: {target}")
 

@@ -43,6 +43,10 @@ class UnknownName(MissingFile):
         super().__init__(f"{fact}. {advice}")
 
 
+class ChangedFile(StorageError):
+    """A file is no longer what the user has selected."""
+
+
 class ExistingFile(StorageError):
     """A file or entry already exists and was not overwritten."""
 

@@ -21,7 +21,7 @@ import stat
 import time
 import unicodedata
 from collections.abc import Callable, Container, Iterator, Mapping
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from datetime import UTC, datetime
 from itertools import chain, count
 from pathlib import Path
@@ -56,7 +56,7 @@ from app.base.storage.database import (
     read_database,
     write_tables,
 )
-from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, StorageError, UnknownName
+from app.base.storage.errors import ChangedFile, DamagedFile, ExistingFile, MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import choose_free, find_name, list_files, remove_suffix
 from app.base.storage.installation import name_program
 from chain.errors import InvalidInput
@@ -71,7 +71,7 @@ NAME_LIMIT = 64
 LAST = "last"
 """Name of the most recently open run."""
 BEFORE = "before"
-"""Alias for the latest replaced run."""
+"""Alias for the latest replaced run, unless a save has this name."""
 IMPORT_LIMIT_BYTES = LIMIT_BYTES
 CLASS_TABLE = "class"
 """Table of an exported class that holds its encrypted keys. It is never copied into a save."""
@@ -128,6 +128,11 @@ class SaveEntry(NamedTuple):
         """Whether its file is write-protected."""
         return _is_protected(self.path)
 
+    @property
+    def version(self) -> object:
+        """What differs once the save has been replaced or changed. A damaged file has only its size and time."""
+        return self.path, self.identity, self.document, self.size_bytes, self.changed_at
+
 
 def check_name(name: str) -> str:
     """Return the normalized name of a save. Raises InvalidInput if it is not a safe file name."""
@@ -138,9 +143,23 @@ def check_name(name: str) -> str:
         raise InvalidInput("name of a save", name, _ALLOWED)
     if name.partition(".")[0].lower() in _RESERVED:
         raise InvalidInput("name of a save", name, "any name that is not reserved by an operating system")
-    if RECORD_NAME.fullmatch(name):
-        raise InvalidInput("name of a save", name, "any name that is not like that of a class's record")
     return name
+
+
+def check_lasting_name(name: str) -> str:
+    """Like ``check_name``, for a save that the next run must not replace."""
+    name = check_name(name)
+    if name == LAST:
+        raise ExistingFile(f"“{LAST}” always means the last run. Choose another name.")
+    return name
+
+
+def is_record_file(path: Path) -> bool:
+    """Return whether a file among the saves, or its backup, is a class's record. A save may have a similar name."""
+    if not RECORD_NAME.fullmatch(path.stem):
+        return False
+    present = next(filter(os.path.lexists, (path, backup_of(path))), None)
+    return present is not None and not _holds_run(present)
 
 
 def fit_name(text: str) -> str:
@@ -151,7 +170,7 @@ def fit_name(text: str) -> str:
     letters = "".join(letter for letter in letters if letter not in "'’" and unicodedata.category(letter)[0] != "M")
     words = re.findall(r"[\w,.-]+", letters.replace(SUFFIX, " json"))
     name = " ".join(words).lstrip(" -_.,") or "run"
-    if name.partition(".")[0].lower().rstrip(" ,") in _RESERVED or RECORD_NAME.fullmatch(name):
+    if name.partition(".")[0].lower().rstrip(" ,") in _RESERVED:
         name = f"run {name}"
     name = name[:NAME_LIMIT].encode()[: 3 * NAME_LIMIT - 8].decode(errors="ignore")  # with room for a number
     return unicodedata.normalize("NFC", name).rstrip(" .,")
@@ -315,6 +334,32 @@ class Saves:
         found = [entry for entry in self.get_own_entries() if entry.identity == identity and entry.name != LAST]
         return found[0] if len(found) == 1 else None
 
+    def is_unchanged(self, entry: SaveEntry) -> bool:
+        """Return whether a save still has the name, file and content with which it was read. Raises StorageError."""
+        try:
+            return self.get_entry(entry.name).version == entry.version
+        except MissingFile:
+            return False
+
+    def check_unchanged(self, entry: SaveEntry, outcome: str) -> None:
+        """Raise ChangedFile, with ``outcome`` as its last sentence, if a save has changed. Raises StorageError."""
+        if not self.is_unchanged(entry):
+            raise ChangedFile(f"The selected run or save has changed in the meantime. {outcome}")
+
+    @contextmanager
+    def hold_unchanged(self, entry: SaveEntry, outcome: str) -> Iterator[None]:
+        """Lock a save that the user has selected. Raises the errors of ``check_unchanged``."""
+        is_elsewhere = entry.is_shipped or entry.path.is_symlink()  # such a file is never touched, and may be read-only
+        with nullcontext() if is_elsewhere else hold_file(entry.path):
+            self.check_unchanged(entry, outcome)
+            yield
+
+    def find_spelling(self, name: str) -> str:
+        """Return a name as its file spells it. That can differ on file systems that ignore case."""
+        if not os.path.lexists(self._get_path(name)) or name in (own := _name_saves(self.directory)):
+            return name
+        return next((other for other in own if other.casefold() == name.casefold()), name)
+
     def is_own(self, name: str) -> bool:
         """Return whether the user has a save of this name, as opposed to a packaged one."""
         return os.path.lexists(self._get_path(name)) or name in _name_saves(self.directory)
@@ -363,6 +408,7 @@ class Saves:
         """
         name = check_name(name)
         path = self._get_path(name)
+        _check_is_no_record(path)
         taken = ExistingFile(_TAKEN, path)
         if not overwrite and self.is_own(name):
             raise taken
@@ -396,8 +442,12 @@ class Saves:
     def rename(self, name: str, new_name: str) -> None:
         """Give one of the user's saves another name. Raises MissingFile, ExistingFile, StorageError, InvalidInput."""
         found = self._find(name)
+        new_name = check_name(new_name)
+        if new_name != found.name and self.find_spelling(new_name) == found.name:  # only the case changes
+            with self.lock(found.name):
+                _move_with_backup(found.path, self._get_path(new_name))
+            return
         if found.path.is_symlink() and not found.is_shipped:  # it stays a link, and its target is not touched
-            new_name = check_name(new_name)
             if self.is_own(new_name):
                 raise ExistingFile(_TAKEN, self._get_path(new_name))
             _move(found.path, self._get_path(new_name))
@@ -413,11 +463,7 @@ class Saves:
     def move_aside(self, name: str, wanted: str) -> str:
         """Rename a save without reading it, and return its new name. Raises StorageError."""
         new_name = choose_free(wanted, _name_saves(self.directory), NAME_LIMIT)
-        path = self._get_path(name)
-        target = self._get_path(new_name)
-        for old, new in (backup_of(path), backup_of(target)), (path, target):
-            if os.path.lexists(old):
-                _move(old, new)
+        _move_with_backup(self._get_path(name), self._get_path(new_name))
         return new_name
 
     def propose_name(
@@ -486,15 +532,17 @@ class Saves:
 
     def _find(self, typed: str) -> _SaveFile:
         """Return the save with a name, or with a file of that name."""
-        if typed != BEFORE and _is_name(typed) and os.path.lexists(self._get_path(typed)):  # spares listing the folder
+        if _is_name(typed) and os.path.lexists(self._get_path(typed)):  # spares listing the folder
+            _check_is_no_record(self._get_path(typed))
             return _SaveFile(typed, self._get_path(typed))
         own = _name_saves(self.directory)
         name = find_name(own, typed, SUFFIX) or check_name(typed)
-        if name == BEFORE:  # earlier releases kept only one replaced run, under this name
-            alike = (read_entry(path, other) for other, path in own.items() if other == BEFORE or is_left(other))
-            times = {entry.name: entry.changed_at for entry in alike if entry.is_automatic or entry.name == BEFORE}
+        if name == BEFORE and self.is_free(BEFORE):
+            left = (read_entry(path, other) for other, path in own.items() if is_left(other))
+            times = {entry.name: entry.changed_at for entry in left if entry.is_automatic}
             name = max(times, key=times.__getitem__, default=name)
         path = own.get(name, self._get_path(name))
+        _check_is_no_record(path)
         if os.path.lexists(path) or backup_of(path).exists():
             return _SaveFile(name, path)
         if self.shipped is not None and (self.shipped / path.name).exists():
@@ -510,10 +558,13 @@ class Saves:
 
 def _name_saves(directory: Path) -> dict[str, Path]:
     """Return the files in a folder by the names of their saves. Raises StorageError."""
-    paths = [path for path in list_files(directory, SUFFIX) if not RECORD_NAME.fullmatch(path.stem)]
+    listed = list_files(directory, SUFFIX)
+    records = {*filter(is_record_file, listed)}
+    paths = [path for path in listed if path not in records]
+    reserved = [LAST, BEFORE, *(path.stem for path in records)]
     files = {path.stem: path for path in paths if path.suffix == SUFFIX and _is_name(path.stem)}
     for path in sorted({*paths} - {*files.values()}):
-        files[choose_free(name_file(path), [LAST, BEFORE, *files], NAME_LIMIT)] = path
+        files[choose_free(name_file(path), [*reserved, *files], NAME_LIMIT)] = path
     for path in filter(_holds_run, sorted(directory.glob(f"{_SET_ASIDE}*[0-9]"))):
         files[choose_free(fit_name(f"last set aside {path.name.removeprefix(_SET_ASIDE)}"), files, NAME_LIMIT)] = path
     return files
@@ -530,6 +581,17 @@ def _holds_run(path: Path) -> bool:
 def _move(path: Path, target: Path) -> None:
     with explain_errors(path, "cannot be renamed: %s", is_writing=True):
         path.rename(target)
+
+
+def _move_with_backup(path: Path, target: Path) -> None:
+    for old, new in (backup_of(path), backup_of(target)), (path, target):
+        if os.path.lexists(old):
+            _move(old, new)
+
+
+def _check_is_no_record(path: Path) -> None:
+    if is_record_file(path):
+        raise InvalidInput("name of a save", path.stem, "any name that is not that of a class's record")
 
 
 def _is_protected(path: Path) -> bool:

@@ -22,7 +22,7 @@ from app.base.storage.database import (
     write_tables,
 )
 from app.base.storage.errors import DamagedFile, StorageBusy, StorageError
-from app.base.storage.saves import RECORD_NAME, SUFFIX, Saves
+from app.base.storage.saves import SUFFIX, Saves, is_record_file
 from app.run.classes.rounds import Round
 from app.run.classes.scoring import sort_rounds
 from app.run.classes.students import Student
@@ -196,7 +196,7 @@ def find_record(saves: Saves, class_id: str) -> ClassRecord | None:
 def list_record_files(saves: Saves) -> list[Path]:
     """Return the files of all records, also of those of which only the backup is left."""
     paths = {saves.directory / path.name.removesuffix(".bak") for path in saves.directory.glob("*.class*")}
-    return sorted(path for path in paths if path.suffix == SUFFIX and RECORD_NAME.fullmatch(path.stem))
+    return sorted(path for path in paths if path.suffix == SUFFIX and is_record_file(path))
 
 
 def read_records(saves: Saves) -> list[ClassRecord]:

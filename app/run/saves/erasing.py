@@ -7,16 +7,15 @@ from pathlib import Path
 
 from app.base.storage.database import backup_of, follow_links, get_lock_path
 from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
-from app.base.storage.saves import SaveDocument, Saves, read_save_file
+from app.base.storage.saves import SaveDocument, SaveEntry, Saves, read_save_file
 from app.run.classes.record import ClassRecord
-from app.run.destroying import Request, erase_file, remove_save
+from app.run.destroying import delete_confirmed, erase_file
 from app.run.saves.journal import delete_abandoned
 from app.run.saves.saved_classes import find_network, name_serve
-from app.run.saves.starting import read_scheduled
-from app.run.saves.states import list_states, read_run
+from app.run.saves.states import list_states
 from app.run.saves.transfer import find_saved_class
 from app.run.snapshots.run_cache import keep_only
-from app.run.work import continues, has_commands
+from app.run.work import contains, continues, has_commands
 from chain.errors import ChainroomError
 from chain.replay import RunDocument, read
 
@@ -42,17 +41,18 @@ def _is_only_network(saves: Saves, name: str, record: ClassRecord) -> bool:
     return not any(has_commands(state.document, network.document) for state in states if state is not network)
 
 
-def erase_save(saves: Saves, name: str) -> Path:
+def erase_save(saves: Saves, confirmed: SaveEntry) -> Path:
     """Delete a save, its snapshots, and the journals and backups that hold no more than it did. Return its file.
 
-    Other saves stay, and so does the target of a link. Gives notice of a copy that can't be deleted.
-    Raises MissingFile, StorageError, InvalidInput.
+    ``confirmed`` is the save as the user has seen it. Other saves stay, and so does the target of a link.
+    Gives notice of a copy that can't be deleted. Raises ChangedFile, StorageError.
     """
-    document = None
-    with suppress(ChainroomError):  # a damaged save can be deleted, too
-        document = read_run(saves, name)
-    target = follow_links(saves.get_entry(name).path)
-    path = remove_save(saves, name, Request.DELETE)
+    document = confirmed.document
+    if document is None:
+        with suppress(ChainroomError):  # a damaged save may still have a backup
+            document = read_save_file(backup_of(confirmed.path))
+    target = follow_links(confirmed.path)
+    path = delete_confirmed(saves, confirmed)
     with suppress(StorageError):
         erase_file(get_lock_path(path))  # the name of homework includes the student's
     try:
@@ -90,9 +90,5 @@ def _delete_backups(saves: Saves, document: SaveDocument, kept: Path) -> None:
 
 
 def _is_part(other: SaveDocument, document: SaveDocument) -> bool:
-    """Return whether a run is the same as a saved one, or an earlier state of it."""
-    try:
-        read(other)
-    except ChainroomError:
-        return False
-    return continues(document, other) and {*read_scheduled(other)} <= {*read_scheduled(document)}
+    """Return whether a saved run has all the work of another one, and reaches at least as far."""
+    return contains(document, other) and continues(document, other) and document["end_us"] >= other["end_us"]

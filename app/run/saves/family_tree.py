@@ -1,9 +1,16 @@
-"""The futures of one run as a tree, and the lines that show when each has left its parent and how far it has come."""
+"""The futures of one run as a tree: which run each has left, and from which line it is drawn.
 
-from bisect import bisect_left
+The two can differ. Suppose that B leaves A at 2:00, and C then leaves B at 1:00. The parent of C is B. But at 1:00,
+B was still the same as A and has no line of its own, so C is drawn from the line of A.
+"""
+
+from bisect import bisect_left, bisect_right, insort
 from collections import Counter
-from collections.abc import Iterator, Sequence
-from itertools import takewhile, zip_longest
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import compress, count
+from operator import ne
 from typing import Final, NamedTuple
 
 from msgspec.json import encode
@@ -12,75 +19,97 @@ from app.base.storage.saves import SaveDocument
 from app.run.tag import RunTag
 from chain.simulation.history import SHORT_DIGEST_BYTES
 
-MAX_INDENT: Final = 3
-"""Deeper futures aren't indented further, so that their names stay readable. The lines still show their parents."""
+_DIGITS_PER_EVENT: Final = 2 * SHORT_DIGEST_BYTES
 _Command = tuple[int, bytes]
-"""Its time, and what it is known by."""
-_Pair = tuple[_Command | None, _Command | None]
+"""Its time, and what it is compared by."""
 
 
-class Future(NamedTuple):
+@dataclass(eq=False)
+class Future:
     """A run of a family."""
 
     tag: RunTag
     document: SaveDocument
 
+    @cached_property
+    def digests(self) -> str:
+        return str(self.document["digests"]["short"])
+
+    @cached_property
+    def protocol(self) -> str:
+        return str(self.document["scenario"].get("consensus", {}).get("protocol"))
+
+    @cached_property
+    def commands(self) -> list[_Command]:
+        return [(entry["time_us"], encode(entry["command"])) for entry in self.document["commands"]]
+
+    @cached_property
+    def command_kinds(self) -> list[_Command]:
+        return [(entry["time_us"], encode(entry["command"]["command"])) for entry in self.document["commands"]]
+
 
 class Branch(NamedTuple):
-    """Where a future is in the tree."""
+    """Where a future is in the tree. Futures are given by their positions in the family."""
 
     future: int
-    """Its position in the family."""
     parent: int | None
-    """The position of its parent among the branches."""
+    """The run that it has left. If that is deleted or not recorded, the one with the longest shared past."""
     left_us: int
-    end_us: int
     inherited: int
     """How many of its commands it has from its parent."""
-    prefix: str
-    """What stands before its name."""
+    drawn_from: int | None
+    """The ancestor on whose line its own line starts."""
+    start_us: int
+    end_us: int
 
 
 def arrange(family: Sequence[Future]) -> list[Branch]:
-    """Return the futures from the root down, each followed by those that have left it."""
-    parents = _find_parents(family)
-    children: dict[int | None, list[tuple[int, int]]] = {}
-    for index, parent in parents.items():
-        left_us = 0 if parent is None else _find_leaving(family[index], family[parent])
-        children.setdefault(parent, []).append((left_us, index))
-    branches: list[Branch] = []
-    waiting: list[tuple[int, int, int | None, tuple[bool, ...]]] = [(*children[None][0], None, ())]
+    """Return the futures from the root down, each followed by those that are drawn from its line.
+
+    Of those, the latest comes first, so that no lines cross.
+    """
+    branches: dict[int, Branch] = {}
+    for index, parent in _find_parents(family).items():
+        branches[index] = _build_branch(family, index, parent)
+        _attach(family, branches, index)
+    children: dict[int | None, list[Branch]] = {}
+    for branch in sorted(branches.values(), key=lambda branch: (branch.start_us, -family[branch.future].tag.number)):
+        children.setdefault(branch.drawn_from, []).append(branch)
+    ordered = []
+    waiting = children[None]
     while waiting:
-        left_us, index, parent, lasts = waiting.pop()
-        document = family[index].document
-        inherited = 0
-        if parent is not None:
-            inherited = _count_inherited(document, family[branches[parent].future].document, left_us)
-        branches.append(Branch(index, parent, left_us, document["end_us"], inherited, prefix=_build_prefix(lasts)))
-        for position, child in enumerate(sorted(children.get(index, ()), reverse=True)):
-            waiting.append((*child, len(branches) - 1, (*lasts, position == 0)))
-    return branches
+        ordered.append(waiting.pop())
+        waiting += children.get(ordered[-1].future, ())
+    return ordered
 
 
-def _count_inherited(document: SaveDocument, parent: SaveDocument, left_us: int) -> int:
-    """Commands of the very moment of a branch may be from before it, or from after it."""
-    shared = Counter(_iter_commands(document, parent)) & Counter(_iter_commands(parent, document))
-    earlier = sum(1 for entry in document["commands"] if entry["time_us"] < left_us)
-    return earlier + sum(count for (time_us, _), count in shared.items() if time_us == left_us)
+def _build_branch(family: Sequence[Future], index: int, parent: int | None) -> Branch:
+    future = family[index]
+    end_us = future.document["end_us"]
+    left_us = inherited = start_us = 0
+    if parent is not None:
+        left_us = max(0, _find_leaving(future, family[parent]))
+        inherited = _count_inherited(future, family[parent], left_us)
+        start_us = min(left_us, end_us, family[parent].document["end_us"])
+    return Branch(index, parent, left_us, inherited, drawn_from=parent, start_us=start_us, end_us=end_us)
 
 
-def _build_prefix(lasts: Sequence[bool]) -> str:
-    """``lasts`` says for each level whether the future there is the last of its siblings."""
-    if not lasts:
-        return ""
-    rails = ("  " if is_last else "│ " for is_last in lasts[:-1][: MAX_INDENT - 1])
-    return "".join(rails) + ("└ " if lasts[-1] else "├ ")
+def _attach(family: Sequence[Future], branches: dict[int, Branch], index: int) -> None:
+    """Move a branch up to the ancestor whose line has the moment at which it starts."""
+    start_us = branches[index].start_us
+    while (above := branches[index].drawn_from) is not None and start_us < branches[above].start_us:
+        further = branches[above].drawn_from
+        if further is not None and family[further].protocol == family[above].protocol:
+            branches[index] = branches[index]._replace(drawn_from=further)
+        else:  # another protocol has recomputed the whole past, so that line is extended back instead
+            branches[above] = branches[above]._replace(start_us=start_us)
+            index = above
 
 
 def _find_parents(family: Sequence[Future]) -> dict[int, int | None]:
-    """Return each future's parent. If that isn't recorded, it is the one with the longest shared past.
+    """Return each future's parent, with parents before their children.
 
-    The place of a deleted run goes to the future that stayed with it longest, since that has most of its past.
+    A deleted run is represented by the future that left it last, since that has most of its past.
     """
     by_stay = sorted(enumerate(family), key=lambda pair: (not pair[1].tag.is_switched, pair[1].tag.branched_us or 0))
     positions = {future.tag.parent: index for index, future in by_stay if future.tag.parent}
@@ -88,42 +117,60 @@ def _find_parents(family: Sequence[Future]) -> dict[int, int | None]:
     recorded = [positions.get(future.tag.parent) for future in family]
     waiting = sorted(range(len(family)), key=lambda index: _rank_by_age(family[index].tag))
     parents: dict[int, int | None] = {}
+    by_digests: list[int] = []
     while waiting:
-        ready = (index for index in waiting if recorded[index] == index or recorded[index] not in waiting)
+        ready = (index for index in waiting if recorded[index] in (None, index) or recorded[index] in parents)
         index = next(ready, waiting[0])  # a file may claim anything, such as a circle
         waiting.remove(index)
         parent = recorded[index]
         if parent not in parents:
-            own = family[index].document
-            parent = max(parents, key=lambda other: _measure_likeness(own, family[other].document), default=None)
+            closest = _find_closest(family, by_digests, family[index].digests)
+            candidates = (other for other in parents if other in closest)  # the oldest wins a tie
+            parent = max(candidates, key=lambda other: _count_same_commands(family[index], family[other]), default=None)
         parents[index] = parent
+        insort(by_digests, index, key=lambda other: family[other].digests)
     return parents
 
 
-def _rank_by_age(tag: RunTag) -> tuple[bool, int]:
-    return tag.id != tag.family, -1 if tag.branched_us is None else tag.branched_us
+def _rank_by_age(tag: RunTag) -> tuple[bool, int, str]:
+    return tag.id != tag.family, -1 if tag.branched_us is None else tag.branched_us, tag.id
 
 
-def _measure_likeness(one: SaveDocument, other: SaveDocument) -> tuple[int, int]:
-    """Return how long two runs have the same events. Under different protocols, only their commands are alike."""
-    digests, others = (str(document["digests"]["short"]) for document in (one, other))
-    shared = bisect_left(range(len(digests) + 1), True, key=lambda length: not others.startswith(digests[:length]))
-    return shared // (2 * SHORT_DIGEST_BYTES), sum(1 for _ in takewhile(_is_same, _pair_commands(one, other)))
+def _find_closest(family: Sequence[Future], by_digests: Sequence[int], digests: str) -> set[int]:
+    """Return the futures that share the most events with a run. When sorted by digests, they are its neighbours."""
+    position = bisect_left(by_digests, digests, key=lambda index: family[index].digests)
+    neighbours = by_digests[max(0, position - 1) : position + 1]
+    length = max((_measure_shared_digits(digests, family[index].digests) for index in neighbours), default=0)
+    first = bisect_left(by_digests, digests[:length], key=lambda index: family[index].digests[:length])
+    stop = bisect_right(by_digests, digests[:length], key=lambda index: family[index].digests[:length])
+    return {*by_digests[first:stop]}
 
 
-def _pair_commands(one: SaveDocument, other: SaveDocument) -> Iterator[_Pair]:
-    return zip_longest(_iter_commands(one, other), _iter_commands(other, one))
+def _measure_shared_digits(digests: str, others: str) -> int:
+    lengths = range(_DIGITS_PER_EVENT, len(digests) + 1, _DIGITS_PER_EVENT)
+    return _DIGITS_PER_EVENT * bisect_left(lengths, True, key=lambda length: not others.startswith(digests[:length]))
 
 
-def _iter_commands(run: SaveDocument, other: SaveDocument) -> Iterator[_Command]:
-    """Yield a run's commands as they compare with another's. Under another protocol, payments are signed again."""
-    protocols = {str(document["scenario"].get("consensus", {}).get("protocol")) for document in (run, other)}
-    for entry in run["commands"]:
-        yield entry["time_us"], encode(entry["command"] if len(protocols) == 1 else entry["command"]["command"])
+def _get_commands(one: Future, other: Future) -> tuple[list[_Command], list[_Command]]:
+    """Return the commands of two runs for comparison. Under another protocol, payments are signed again."""
+    if one.protocol == other.protocol:
+        return one.commands, other.commands
+    return one.command_kinds, other.command_kinds
 
 
-def _is_same(pair: _Pair) -> bool:
-    return pair[0] == pair[1]
+def _count_same_commands(one: Future, other: Future) -> int:
+    """Return how many commands come before the first difference."""
+    ours, theirs = _get_commands(one, other)
+    differences = compress(count(), map(ne, ours, theirs))
+    return next(differences, min(len(ours), len(theirs)))
+
+
+def _count_inherited(child: Future, parent: Future, left_us: int) -> int:
+    """Commands of the very moment of a branch may be from before it, or from after it."""
+    ours, theirs = _get_commands(child, parent)
+    shared = Counter(ours) & Counter(theirs)
+    earlier = sum(time_us < left_us for time_us, _ in ours)
+    return earlier + sum(number for (time_us, _), number in shared.items() if time_us == left_us)
 
 
 def _find_leaving(child: Future, parent: Future) -> int:
@@ -131,33 +178,8 @@ def _find_leaving(child: Future, parent: Future) -> int:
     tag = child.tag
     if tag.branched_us is not None and (tag.parent == parent.tag.id or (tag.is_switched and not tag.parent)):
         return tag.branched_us
-    different = next((pair for pair in _pair_commands(child.document, parent.document) if not _is_same(pair)), ())
-    times_us = [command[0] for command in different if command is not None]
+    same = _count_same_commands(child, parent)
+    times_us = [run.commands[same][0] for run in (child, parent) if same < len(run.commands)]
     own_us = child.document["end_us"] if tag.branched_us is None else tag.branched_us
     latest_us: int = min(own_us, parent.document["end_us"], *times_us)
     return latest_us
-
-
-def draw_lines(branches: Sequence[Branch], width: int) -> list[str]:
-    """Return a line of so many cells for each branch, all to one scale."""
-    latest_us = max(1, *(branch.end_us for branch in branches))
-    starts: list[int] = []
-    for branch in branches:  # each has room for its corner and its end
-        earliest = 0 if branch.parent is None else starts[branch.parent] + 1
-        starts.append(min(width - 2, max(earliest, branch.left_us * (width - 1) // latest_us)))
-    rows = [[" "] * width for _ in branches]
-    for index, (branch, start) in enumerate(zip(branches, starts, strict=True)):
-        forks = [starts[child] for child, other in enumerate(branches) if other.parent == index]
-        end = min(width - 1, max(start + 1, branch.end_us * (width - 1) // latest_us, *forks))
-        rows[index][start : end + 1] = "━" * (end - start) + "●"
-        if branch.parent is not None:
-            rows[index][start] = "┗"
-            _join(rows, branch.parent, index, start)
-    return ["".join(row) for row in rows]
-
-
-def _join(rows: list[list[str]], parent: int, child: int, column: int) -> None:
-    """Draw the way from a parent's line down to a child's. It passes in front of other lines."""
-    rows[parent][column] = {"━": "┳", "┗": "┣"}.get(rows[parent][column], rows[parent][column])
-    for row in rows[parent + 1 : child]:
-        row[column] = {" ": "┃", "━": "┃", "┗": "┣"}.get(row[column], row[column])

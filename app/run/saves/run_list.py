@@ -6,7 +6,8 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import plural
 from app.base.models import Choice
-from app.base.storage.saves import SaveDocument, SaveEntry, Saves, summarize
+from app.base.storage.saves import SaveEntry, Saves, summarize
+from app.run.address_holders import Holders
 from app.run.classes.record import ClassRecord
 from app.run.commands.command_counts import count_commands
 from app.run.names import name_time
@@ -14,6 +15,7 @@ from app.run.saves.briefs import RECORDING_BRIEFS
 from app.run.saves.erasing import describe_class_left
 from app.run.saves.family_tree import Branch, Future, arrange
 from app.run.saves.journal import is_open
+from app.run.saves.last_payment import describe_last_payment
 from app.run.saves.last_run import build_document
 from app.run.saves.run_rows import Row, Run, RunRows
 from app.run.saves.starting import (
@@ -75,7 +77,10 @@ class RunList:
         self.own_id = self._rows.own_id
         self.rows: dict[str, Row] = {}
         """The user's lines, by their keys."""
+        self.entries = self._rows.entries
+        """The user's saves as they were listed, by name. Actions apply to these, whatever has their names later."""
         self.trees: list[Tree] = []
+        self._origins: dict[Row, str] = {}
         self._groups: dict[str, list[Choice]] = {heading: [] for heading in HEADINGS}
         self._add_rows(self._rows.rows)
         self._groups[EARLIER] += [_describe_save(entry, LIVE) for entry in self._rows.earlier]
@@ -99,19 +104,28 @@ class RunList:
         """The row of the run on screen. A replay has none."""
         return next((row for row in self._rows.rows if row.run is not None and row.run.is_open), None)
 
+    def describe(self, line: Choice, holders: Holders | None) -> str:
+        """Return the details of a selected line. ``holders`` are those of its network, if they are known."""
+        row = self.rows.get(line.key, Row())
+        details = line.detail or line.note
+        payment = ""
+        if row.run is not None and row.record is None and not is_lesson(row.run.document):
+            payment = describe_last_payment(row.run.document, holders)
+        return _join(self._origins[row], payment, line.detail) if row in self._origins else _join(details, payment)
+
     def describe_deletion(self, name: str) -> str:
         """Return what goes with one of the user's saves, and what stays."""
         row = next((row for row in self._rows.rows if name in _list_files(row)), Row(stem=name))
         is_run = row.run is not None and row.run.entry is not None and row.run.entry.name == name
         class_left = describe_class_left(self._saves, name)
         loss = ", with the coins and payments in it" if is_run else ""
-        if holds_lesson(self._saves.get_entry(name).summary) and not class_left:
+        if holds_lesson(self.entries[name].summary) and not class_left:
             loss = ", and so will your progress and mark in this lesson, unless another save has them"
         what = f"“{row.name}”"
         stays = "Your keys and your other runs stay as they are."
         if row.run is not None and row.save is not None:
             what = f"The {'run' if is_run else 'save'} {what}"
-            stays = "What you have saved under this name stays." if is_run else "Its run stays, and can be continued."
+            stays = "Its save stays, unless you delete both." if is_run else "Its run stays, and can be continued."
         if is_run and row.run is not None and row.run.tag.id == self.own_id:
             what = f"This is your own network. {what}"
         if is_run and row.run is not None and is_open(self._saves.directory, row.run.tag.id):
@@ -149,12 +163,16 @@ class RunList:
         if len(family) == 1:
             return [self._add_line(family[0], heading)]
         branches = arrange([Future(row.run.tag, row.run.document) for row in family if row.run is not None])
-        lines = [self._add_line(family[branch.future], heading, branch) for branch in branches]
+        for branch in branches:
+            if branch.parent is not None:
+                row = family[branch.future]
+                self._origins[row] = _describe_origin(row, family[branch.parent], branch)
+        lines = [self._add_line(family[branch.future], heading) for branch in branches]
         self.trees.append(Tree(branches, [line.key for line in lines]))
         return lines
 
-    def _add_line(self, row: Row, heading: str, branch: Branch | None = None) -> Choice:
-        line = _describe_row(row, heading, branch)
+    def _add_line(self, row: Row, heading: str) -> Choice:
+        line = _describe_row(row, heading, has_parent=row in self._origins)
         self.rows[line.key] = row
         return line
 
@@ -172,7 +190,7 @@ def _list_files(row: Row) -> list[str]:
     return [entry.name for entry in (row.save, row.run and row.run.entry) if entry]
 
 
-def _describe_row(row: Row, heading: str, branch: Branch | None) -> Choice:
+def _describe_row(row: Row, heading: str, *, has_parent: bool) -> Choice:
     """Return a row's line. With a save, its key replays that, except for a future that the user can return to."""
     run = row.run
     if run is None:
@@ -182,22 +200,22 @@ def _describe_row(row: Row, heading: str, branch: Branch | None) -> Choice:
         where = f"in the save {row.class_save}" if row.class_save else "no saved run"
         return Choice(f"{CLASS}/{row.record.id}", row.name, _join(*_describe_class(row.record), where))
     key = find_run_key(run)
-    facts = _describe_run(run)
+    facts = _describe_run(run, has_parent=has_parent)
     if row.record is not None:
         facts = _describe_class(row.record)
     elif row.save is not None:
         key = key if heading == YOURS and not run.is_open else f"save/{row.save.name}"
         gone_on = f"gone on to {name_time(run.document['end_us'])}" if row.has_gone_on else ""
-        facts = [f"saved at {name_time(int(row.save.summary['end_us']))}", gone_on, _describe_work(row.save.summary)]
+        work = _describe_work(summarize(run.document) if gone_on else row.save.summary)
+        facts = [f"saved at {name_time(int(row.save.summary['end_us']))}", gone_on, work]
     note = _join("open now" if run.is_open else "", *facts)
-    since = "" if branch is None or branch.parent is None else _describe_since(run.document, branch)
-    detail = _join(since, *(facts[2:] if since and not row.save and not row.record else facts))
+    detail = _join(*(facts[2:] if has_parent and not row.save and not row.record else facts))
     return Choice(key, row.name, note, more="" if run.entry is None else run.entry.name, detail=detail)
 
 
-def _describe_run(run: Run) -> list[str]:
+def _describe_run(run: Run, *, has_parent: bool) -> list[str]:
     """Return its length, what was done in it, its origin, protocol and class, and the day on which it was left."""
-    lent_name = "" if run.tag.save.identity or run.tag.branched_us is None else run.tag.save.name
+    lent_name = "" if has_parent or run.tag.save.identity or run.tag.branched_us is None else run.tag.save.name
     return [
         name_time(run.document["end_us"]),
         _describe_work(summarize(run.document)),
@@ -208,12 +226,17 @@ def _describe_run(run: Run) -> list[str]:
     ]
 
 
-def _describe_since(document: SaveDocument, branch: Branch) -> str:
-    """Return what was done in a future after it had left its parent."""
+def _describe_origin(row: Row, parent: Row, branch: Branch) -> str:
+    """Return what was done in a future after it had left its parent, and which run that is."""
+    assert row.run is not None
+    assert parent.run is not None
+    document = row.run.document
+    relation = "branched from" if row.run.tag.parent == parent.run.tag.id else "closest to"
     left_us = branch.left_us
     commands = (entry["command"] for entry in document["commands"][branch.inherited :])
     bookmarks = sum(bookmark["time_us"] > left_us for bookmark in document.get("bookmarks", ()))
-    return f"since {name_time(left_us)}, {count_commands(commands, bookmarks) or 'only watched'}"
+    done = count_commands(commands, bookmarks) or "only watched"
+    return _join(f"since {name_time(left_us)}, {done}", f"{relation} “{parent.name}”")
 
 
 def _describe_class(record: ClassRecord) -> list[str]:

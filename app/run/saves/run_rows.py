@@ -3,7 +3,7 @@
 A run shares its row with the save that it belongs to, and a class with the run that it is in.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import count
 from math import inf
@@ -73,6 +73,7 @@ class RunRows:
 
     def __init__(self, saves: Saves, shown: SaveDocument | None, own_id: str, others: Iterable[SaveDocument] = ()):
         entries = sorted(saves.get_own_entries(), key=lambda entry: entry.changed_at, reverse=True)
+        self.entries = {entry.name: entry for entry in entries}
         states = read_states(entries)
         own = find_own(states)
         self.own_id = own_id or ("" if own is None else own.tag.id)
@@ -160,9 +161,10 @@ def _name(run: Run) -> str:
 def _give_numbers(rows: Sequence[Row]) -> None:
     """Number the namesakes. A run keeps the number that it has, unless that is taken."""
     taken = set()
+    untried: dict[str, Iterator[int]] = {}
     for row in sorted(rows, key=_rank_for_number):
         kept = [row.run.tag.number] if row.run is not None and row.save is None and row.run.tag.number else []
-        numbers = (number for source in (kept, count(1)) for number in source)
+        numbers = (number for source in (kept, untried.setdefault(row.stem, count(1))) for number in source)
         row.number = next(number for number in numbers if add_number(row.stem, number) not in taken)
         taken.add(row.name)
 

@@ -23,7 +23,7 @@ from app.base.storage.saves import (
     SaveDocument,
     SaveEntry,
     Saves,
-    check_name,
+    check_lasting_name,
     fit_name,
     name_file,
 )
@@ -101,7 +101,7 @@ def propose_name(saves: Saves, session: Session) -> str:
 
 def save_session(saves: Saves, session: Session, name: str) -> None:
     """Save a run under a new name, or that of its own save. Raises ExistingFile, StorageError, InvalidInput."""
-    name = check_name(name.strip())
+    name = saves.find_spelling(check_lasting_name(name.strip()))
     document = _record(session)
     document["highlights"] += list_pauses(session)
     with saves.lock(name):

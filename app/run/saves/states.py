@@ -5,7 +5,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from app.base.storage.errors import DamagedFile, NewerFile, StorageError
+from app.base.storage.errors import ChangedFile, DamagedFile, NewerFile, StorageError
 from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves
 from app.run.tag import RunTag, find_tag, holds_lesson, read_tag
 from app.run.work import contains, continues
@@ -77,6 +77,19 @@ def list_states(saves: Saves, seed: int | None = None) -> list[SavedState]:
 def find_state(states: Iterable[SavedState], run_id: str) -> SavedState | None:
     """Return the save from which a run continues."""
     return next((state for state in states if state.tag.id == run_id), None)
+
+
+def find_again(saves: Saves, listed: SaveEntry) -> SaveEntry:
+    """Return a listed save as it is now. A run may have moved to another automatic save. Raises StorageError."""
+    if saves.is_unchanged(listed):
+        return listed
+    if not listed.is_automatic and (entry := saves.find_entry(listed.identity, listed.name)):
+        return entry
+    if listed.is_automatic and (former := read_states([listed])):
+        for state in list_states(saves):
+            if state.entry.is_automatic and precedes(former[0].document, state.document):
+                return state.entry
+    raise ChangedFile("The selected run or save has been deleted or replaced in the meantime.")
 
 
 def has_later_state(states: Iterable[SavedState], tag: RunTag) -> bool:

@@ -4,26 +4,27 @@
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 from msgspec.structs import replace
 
-from app.base.storage.errors import ExistingFile
-from app.base.storage.saves import LAST, SaveDocument, Saves
-from app.run.destroying import Remains, replace_save
+from app.base.storage.errors import ChangedFile, ExistingFile
+from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves, check_lasting_name
+from app.run.destroying import NOT_DELETED, Remains, replace_save
 from app.run.saves.erasing import erase_save
 from app.run.saves.last_run import choose_own
 from app.run.saves.saving import link_save
-from app.run.saves.states import SavedState, find_own, list_earlier, list_states, read_run
+from app.run.saves.states import SavedState, find_own, list_earlier, list_states, read_run, read_states
 from app.run.session import Session
 from app.run.tag import NO_LINK, RunTag, put_tag, read_tag
 
 
-def rename_save(saves: Saves, name: str, new_name: str, sessions: Sequence[Session]) -> None:
-    """Rename a save, and with it the run that belongs to it. Raises StorageError."""
-    identity = saves.get_entry(name).identity
-    with _explain_taken(new_name):
-        saves.rename(name, new_name)
+def rename_save(saves: Saves, selected: SaveEntry, new_name: str, sessions: Sequence[Session]) -> None:
+    """Rename a save, and with it the run that belongs to it. Raises ChangedFile, StorageError."""
+    identity = selected.identity
+    new_name = check_lasting_name(new_name)
+    with saves.hold_unchanged(selected, "Nothing was renamed."), _explain_taken(new_name):
+        saves.rename(selected.name, new_name)
 
     def rename(tag: RunTag) -> RunTag:
         if not identity or tag.save.identity != identity:
@@ -35,6 +36,7 @@ def rename_save(saves: Saves, name: str, new_name: str, sessions: Sequence[Sessi
 
 def rename_run(saves: Saves, document: SaveDocument, name: str, sessions: Sequence[Session]) -> None:
     """Name a run that has no save, by saving it: so commands know the name too. Raises StorageError."""
+    name = check_lasting_name(name)
     tag = read_tag(document)
     with _explain_taken(name):
         saves.write(name, put_tag(document, replace(tag.share(), home="", save=NO_LINK)))
@@ -70,33 +72,39 @@ def _explain_taken(name: str) -> Iterator[None]:
         raise ExistingFile(f"A run named {name} already exists. Choose another name.") from None
 
 
-def delete_run(saves: Saves, name: str, sessions: Sequence[Session]) -> str:
-    """Delete a save for good. For an automatic one, return the id of its run. Raises StorageError."""
-    identity = saves.get_entry(name).identity
+def delete_runs(saves: Saves, confirmed: Sequence[SaveEntry], sessions: Sequence[Session]) -> set[str]:
+    """Delete saves for good, unless one has changed since the user saw it. Raises ChangedFile, StorageError.
+
+    Return the ids of the runs whose automatic saves were deleted.
+    """
+    for entry in confirmed:
+        saves.check_unchanged(entry, NOT_DELETED)
     states = list_states(saves)
     own = find_own(states, sessions[0].tag.own_id)
-    erase_save(saves, name)
+    for entry in confirmed:
+        erase_save(saves, entry)
+        _detach(sessions, entry)
+    deleted = read_states(entry for entry in confirmed if entry.is_automatic)
+    for state in deleted:
+        for earlier in list_earlier(states, state.document):
+            if earlier.entry.path != state.entry.path:
+                with suppress(ChangedFile):  # it may hold another run by now
+                    erase_save(saves, earlier.entry)
+        if own is not None and own.entry.path != state.entry.path:
+            _remember_own(saves, own, sessions[0])
+    return {state.tag.id for state in deleted}
+
+
+def _detach(sessions: Sequence[Session], deleted: SaveEntry) -> None:
+    """Let the open runs forget a deleted save. They keep its name, as runs that were left do."""
     for session in sessions:
-        if identity and session.tag.save.identity == identity:
+        if deleted.identity and session.tag.save.identity == deleted.identity:
             session.tag.save = NO_LINK
-    if (state := _find_automatic(states, name)) is None:
-        return ""
-    for earlier in _list_others(states, state):
-        erase_save(saves, earlier)
-    if state is not own:
-        _remember_own(saves, own, sessions[0])
-    return state.tag.id
+            if not session.is_lesson:
+                session.tag.label = deleted.name
 
 
-def _find_automatic(states: Sequence[SavedState], name: str) -> SavedState | None:
-    return next((state for state in states if state.entry.name == name and state.entry.is_automatic), None)
-
-
-def _list_others(states: Sequence[SavedState], state: SavedState) -> list[str]:
-    return [earlier.entry.name for earlier in list_earlier(states, state.document) if earlier is not state]
-
-
-def _remember_own(saves: Saves, own: SavedState | None, shown: Session) -> None:
+def _remember_own(saves: Saves, own: SavedState, shown: Session) -> None:
     """The last run says which is the user's own. If it goes during a visit, the own run takes its place."""
-    if own is not None and shown.tag.is_visit and not saves.is_own(LAST):
+    if shown.tag.is_visit and not saves.is_own(LAST):
         choose_own(saves, own.tag.id)

@@ -20,7 +20,7 @@ SYNONYMS: Final = {
     "Copy this moment": "share, link, url, permalink, share the run, send to a friend",
     "Branch here": "what if, alternative, clone, duplicate, undo, fork the run",
     "Undo this payment": "undo, reverse, refund, mistake, wrong recipient, unsend",
-    "Futures": "branches, tree, other run, switch branch, race",
+    "Futures": "branches, tree, other run, switch branch, race, redo",
     "A hundred futures": "monte carlo, probability, odds, chance, predict, forecast",
     "Try another consensus": "protocol, algorithm, switch consensus, change consensus, switch protocol, "
     "change protocol, race, pow, pos",

@@ -1,49 +1,58 @@
 """The list of runs: scenarios, recordings, and the user's runs as trees of their futures."""
 
 import os
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from typing import Final
 
 from rich.cells import cell_len
-from textual import on
+from textual import events, on
 from textual.content import Content
 from textual.widgets import OptionList
 
 from app.base.models import Choice
+from app.base.short_names import shorten_name
+from app.base.storage.errors import ChangedFile
 from app.base.storage.file_names import has_suffix
 from app.base.storage.import_export import read_path, read_text
-from app.base.storage.saves import SUFFIX, check_name
+from app.base.storage.saves import SUFFIX, SaveEntry, check_name
 from app.base.text import clean, fit
 from app.run.names import name_time
-from app.run.saves.family_tree import draw_lines
 from app.run.saves.run_list import CLASS, OPEN, RunList, find_run_key
 from app.run.saves.run_rows import Row, Run
 from app.run.saves.saved_classes import name_serve
 from app.run.saves.starting import FILE, LIVE, OWN, Source, parse_choice
-from app.run.saves.tidying import delete_run, rename_run, rename_save
+from app.run.saves.states import find_again
+from app.run.saves.tidying import delete_runs, rename_run, rename_save
+from app.run.saves.tree_drawing import draw_lines, measure_width
 from app.run.session import Session
 from app.run.sharing import is_line
 from app.terminal.shell.dialogs import WIDTH, ChoiceDialog, NameDialog
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.terminal.timeline.open_futures import FUTURE, compare_future, go_to_future
+from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from chain.errors import ChainroomError
 
 COMPARE: Final = "compare"
 """The kind of the result that asks for a comparison with a future."""
-MIN_LINE_CELLS: Final = 10
+_MIN_LINE_CELLS: Final = 20
+_MIN_TITLE_CELLS: Final = 22
 _FRAME_CELLS: Final = 9
 _BUTTON_FRAME_CELLS: Final = 3
 _MARKER: Final = "open"
+_RENAMING_SAVES: Final = (
+    "This also saves the run under its new name, as it is now. You can go on with the run afterwards."
+)
 
 
 class OpenDialog(ChoiceDialog):
     """Select a scenario or saved run, or paste a shared moment or the path of a file."""
 
+    DEFAULT_CSS = "OpenDialog Form .in-full { height: 3; }"
     app: WalletProgram
 
-    def __init__(self, *, is_at_open_run: bool = False) -> None:
+    def __init__(self, *, is_for_futures: bool = False) -> None:
         comparing = "Compare this future with the open one."
         presenting = "Open this recording paused and in presenter mode, to step through its captions."
         self._compare = FormButton("Compare", self._choose_comparison, "f3", compact=True, tooltip=comparing)
@@ -58,9 +67,10 @@ class OpenDialog(ChoiceDialog):
             self._other,
             self._opener,
         ]
+        self._is_for_futures = is_for_futures
         self._is_searching = False
         choices = self._list_runs()
-        current = self._find_open_key() if is_at_open_run else self._runs.latest_named
+        current = self._find_open_key() if is_for_futures else self._runs.latest_named
         hint = "type to search, or paste a moment or a file's path"
         super().__init__("Replay or open a run", choices, current or "new/", hint=hint, others=buttons)
 
@@ -74,6 +84,7 @@ class OpenDialog(ChoiceDialog):
         self._runs = RunList(app.saves, app.run_shown, app.list_unsaved())
         if (row := self._runs.open_row) is not None:
             app.run_shown.tag.number = row.number
+        self._names = [clean(row.name) for row in self._runs.rows.values()]
         self._tree_lines = self._draw_trees()
         return self._runs.choices
 
@@ -94,25 +105,46 @@ class OpenDialog(ChoiceDialog):
         lines = {}
         for tree in self._runs.trees:
             rows = [self._runs.rows[key] for key in tree.keys]
-            titles = [branch.prefix + clean(row.name) for branch, row in zip(tree.branches, rows, strict=True)]
+            titles = [clean(row.name) for row in rows]
             times = [name_time(branch.end_us) for branch in tree.branches]
             time_cells = max(map(len, times))
             free = room - len(_MARKER) - time_cells - 4
-            title_cells = min(max(map(cell_len, titles)), free - MIN_LINE_CELLS)
-            drawn = draw_lines(tree.branches, free - title_cells)
+            line_cells = max(_MIN_LINE_CELLS, measure_width(tree.branches))
+            title_cells = min(max(map(cell_len, titles)), max(_MIN_TITLE_CELLS, free - line_cells))
+            drawn = draw_lines(tree.branches, max(1, free - title_cells))
             for key, row, title, line, time in zip(tree.keys, rows, titles, drawn, times, strict=True):
                 is_open = row is self._runs.open_row
                 marker = f"  {_MARKER if is_open else '':{len(_MARKER)}} "
                 style = "bold" if is_open else ""
                 lines[key] = Content.assemble(
-                    (fit(title, title_cells) + marker, style), (line, style or "dim"), (f" {time:>{time_cells}}", "dim")
+                    (fit(shorten_name(title, title_cells, titles), title_cells) + marker, style),
+                    (line, style or "dim"),
+                    (f" {time:>{time_cells}}", "dim"),
                 )
         return lines
 
     def build_line(self, choice: Choice, title_cells: int) -> Content:
         """Draw futures as a tree, unless a search has torn that apart."""
         tree_line = None if self._is_searching else self._tree_lines.get(choice.key)
+        if tree_line is None and choice.key in self._runs.rows:
+            choice = choice._replace(title=shorten_name(clean(choice.title), title_cells, self._names))
         return tree_line or super().build_line(choice, title_cells)
+
+    def describe(self, choice: Choice) -> str:
+        """Describe the highlighted run. The names of recipients are known only for the network on screen."""
+        run = self._runs.rows.get(choice.key, Row()).run
+        shown = self.app.run_shown
+        is_related = run is not None and run.tag.family == shown.tag.family
+        holders = get_holders(self.app, shown.simulation.world) if is_related else None
+        return f"{choice.title}: {self._runs.describe(choice, holders)}"
+
+    @on(events.Resize)
+    def on_width_changed(self) -> None:
+        """Draw the trees again."""
+        former = self._tree_lines
+        self._tree_lines = self._draw_trees()
+        if self._tree_lines != former and not self._is_searching:
+            self.show_choices(self._choices, self._get_key())
 
     @on(OptionList.OptionHighlighted)
     def on_run_highlighted(self) -> None:
@@ -152,10 +184,12 @@ class OpenDialog(ChoiceDialog):
         """Return the key of what enter opens and, if the line has both a save and a run, that of the other."""
         key = self._get_key()
         row = self._get_row()
-        if row.run is None or row.save is None or row.run.is_open:
+        if row.run is None or row.save is None or (row.run.is_open and not self._is_for_futures):
             return key, ""
         replay = f"save/{row.save.name}"
         live = find_run_key(row.run)
+        if self._is_for_futures:
+            return live, replay
         return (replay, live) if self._is_searching or key == replay else (live, replay)  # a typed name means the save
 
     def _find_future(self) -> str | None:
@@ -184,15 +218,26 @@ class OpenDialog(ChoiceDialog):
 
     def _choose_comparison(self, _: Values) -> Source | None:
         future = self._find_comparable()
-        return None if future is None else Source(COMPARE, future)
+        return None if future is None else Source(COMPARE, self._update_key(future))
+
+    def _find_entry(self, key: str) -> SaveEntry | None:
+        """Return the user's save behind a key, as it was listed."""
+        source = parse_choice(key)
+        return self._runs.entries.get(source.name) if source.kind in (LIVE, "save") else None
+
+    def _update_key(self, key: str) -> str:
+        """Return the key that opens a listed save now, since another window may have moved it. Raises StorageError."""
+        entry = self._find_entry(key)
+        return key if entry is None else f"{parse_choice(key).kind}/{find_again(self.app.saves, entry).name}"
 
     def _find_source(self, key: str) -> Source | None:
-        """The user's own run and that of a class open as they were left. Raises Refused."""
-        source = parse_choice(key)
+        """The user's own run and that of a class open as they were left. Raises Refused, StorageError."""
         row = self._get_row()
         run = row.run
+        key = self._update_key(f"{LIVE}/{row.class_save}" if row.class_save else key)
+        source = parse_choice(key)
         if row.class_save:
-            return Source(LIVE, row.class_save, title=row.name)
+            return source._replace(title=row.name)
         if source.kind == CLASS:
             command = name_serve(self.app.saves, "--class", "--resume", source.name)
             raise Refused(f"This class has no saved run. To continue or delete it, run: {command}")
@@ -208,19 +253,30 @@ class OpenDialog(ChoiceDialog):
     def _present(self, _: Values) -> Source:
         """Return the highlighted run as a slide show. Raises Refused if the line isn't a saved run."""
         save = self._get_row().save
-        source = parse_choice(self._get_key()) if save is None else Source("save", save.name)
+        source = parse_choice(self._update_key(self._get_key() if save is None else f"save/{save.name}"))
         if source.kind not in ("save", LIVE, FILE):
             raise Refused("Only a saved run can be presented.")
         return source._replace(kind="save" if source.kind == LIVE else source.kind, is_presented=True)
 
     # Tidying ---------------------------------------------------------------------------------------------------------
 
-    def _get_own_name(self, key: str) -> str:
-        """Return the name of the save behind a key. Raises Refused if that isn't one of the user's."""
-        source = self._find_source(key) if key.startswith(f"{CLASS}/") else parse_choice(key)
-        if source is None or source.kind not in (LIVE, "save") or not self.app.saves.is_own(source.name):
+    def _get_own_entry(self, key: str) -> SaveEntry:
+        """Return the save behind a key, as it was listed. Raises Refused if that isn't one of the user's."""
+        if key.startswith(f"{CLASS}/") and self._find_source(key):
+            key = f"{LIVE}/{self._get_row().class_save}"
+        entry = self._find_entry(key)
+        if entry is None:
             raise Refused("Only your own runs can be renamed or deleted.")
-        return source.name
+        return entry
+
+    @contextmanager
+    def _refresh_if_outdated(self) -> Iterator[None]:
+        """Read the list again if an action finds that its save has changed."""
+        try:
+            yield
+        except ChangedFile as error:
+            self.show_choices(self._list_runs(), "new/")
+            raise ChangedFile(f"{error} Go back to see the updated list.") from None
 
     def _ask_for_name(self, _: Values) -> None:
         app = self.app
@@ -228,9 +284,8 @@ class OpenDialog(ChoiceDialog):
         row = self._get_row()
         if row.record is not None:
             raise Refused("A class gets its name on the teacher's page.")
-        run = row.run if row.save is None else None
-        save_key = key if row.save is None else f"save/{row.save.name}"
-        file_name = self._get_own_name(save_key) if run is None else ""
+        target = row.save or row.run or self._get_own_entry(key)
+        file_name = "" if isinstance(target, Run) else target.name
 
         def rename(typed: str) -> None:
             name = check_name(typed)
@@ -238,45 +293,61 @@ class OpenDialog(ChoiceDialog):
                 return
             if any(name == other.name for other in self._runs.rows.values()):
                 raise Refused(f"A run named {name} already exists. Choose another name.")
-            if run is None:
-                rename_save(app.saves, file_name, name, _list_open(app))
+            if isinstance(target, Run):
+                rename_run(app.saves, target.document, name, _list_open(app))
             else:
-                rename_run(app.saves, run.document, name, _list_open(app))
+                with self._refresh_if_outdated():
+                    rename_save(app.saves, target, name, _list_open(app))
             choices = self._list_runs()
             self.show_choices(choices, self._find_save_key(name))
             app.show()
 
-        app.push_screen(NameDialog("Rename the run", "", row.stem or file_name, rename, "Rename"))
+        lead = _RENAMING_SAVES if isinstance(target, Run) else ""
+        app.push_screen(NameDialog("Rename the run", lead, row.stem or file_name, rename, "Rename"))
 
     def _delete_line(self, _: Values) -> None:
-        self._ask_to_delete(*self._list_ways())
+        key, other = self._list_ways()
+        if other and key.startswith(f"{OPEN}/"):  # an open run can't be deleted, but its save can
+            self._ask_to_delete(other, "")
+        else:
+            self._ask_to_delete(key, other)
 
-    def _ask_to_delete(self, key: str, other: str) -> None:
-        """Ask about one of a line's files. If it has both a save and a run, offer to take the other instead."""
-        app = self.app
+    def _get_deletable(self, key: str) -> SaveEntry:
+        """Return the save behind a key of the highlighted line. Raises Refused if it can't be deleted now."""
         run = self._get_row().run
         if key.startswith(f"{OPEN}/"):
             raise Refused("This run is open. Leave it to delete it.")
-        name = self._get_own_name(key)
-        if key.startswith(f"{LIVE}/") and run is not None and _is_served(run, app.class_run):
+        if key.startswith(f"{LIVE}/") and run is not None and _is_served(run, self.app.class_run):
             raise Refused("Your class is in this run. Stop serving it first.")
+        return self._get_own_entry(key)
 
-        def delete(_: Values) -> bool:
-            run_id = delete_run(app.saves, name, _list_open(app))
-            app.futures = [future for future in app.futures if future.tag.id != run_id or future is app.session]
+    def _ask_to_delete(self, key: str, other: str) -> None:
+        """Ask about one of a line's files. If it has both a save and a run, offer the other one too."""
+        app = self.app
+        runs = self._runs
+        row = self._get_row()
+        entry = self._get_deletable(key)
+
+        def delete(*confirmed: SaveEntry) -> bool:
+            with self._refresh_if_outdated():
+                run_ids = delete_runs(app.saves, confirmed, _list_open(app))
+            app.futures = [future for future in app.futures if future.tag.id not in run_ids or future is app.session]
             self.show_choices(self._list_runs(), "new/")  # a second press must not aim at another run
             app.show()
             return True
 
         def ask_about_other(answer: object) -> None:
-            if answer == other:
+            if answer == other and self._runs is runs:  # in an updated list, the key may mean another run
                 self.form.do(lambda _: self._ask_to_delete(other, key))
 
         instead = f"The {'save' if other.startswith('save/') else 'run'} instead"
         others = [FormButton(instead, lambda _: other, "f4")] if other else []
-        lead = self._runs.describe_deletion(name)
-        title = "Delete the save?" if key.startswith("save/") and run is not None else "Delete the run?"
-        form = Form(title, lead, button="Delete", act=delete, variant="error", others=others)
+        if other.startswith("save/"):  # only the question about the run says all that is lost
+            save = self._get_deletable(other)
+            others.append(FormButton("Delete both", lambda _: delete(entry, save), "f5"))
+        lead = runs.describe_deletion(entry.name)
+        title = "Delete the save?" if key.startswith("save/") and row.run is not None else "Delete the run?"
+        form = Form(title, lead, button="Delete", act=lambda _: delete(entry), variant="error", others=others)
         app.push_screen(Dialog(form), ask_about_other)
 
     def find(self, text: str) -> list[Choice]:
@@ -293,12 +364,20 @@ class OpenDialog(ChoiceDialog):
         if is_line(text):
             return [Choice(f"moment/{text.strip()}", "the moment you pasted", "It is recomputed and verified.")]
         lines = super().find(text)
-        if text.strip():  # a name means its scenario or save before the runs that are called after it
-            rows = self._runs.rows
-            named = [line for line in lines if line.key not in rows or rows[line.key].save is not None]
-            first = [line for line in named if line.title.casefold().startswith(text.strip().casefold())]
-            lines = [*first, *(line for line in lines if line not in first)]
+        if self._is_searching:
+            lines.sort(key=lambda line: self._rank_match(line, text.strip()), reverse=True)
         return [*lines, *files]  # a word that is searched for may be a file's name by chance
+
+    def _rank_match(self, line: Choice, typed: str) -> tuple[bool, ...]:
+        """Rank a search result, the best highest. In Futures a name means a run; otherwise, a scenario or a save."""
+        row = self._runs.rows.get(line.key)
+        title = line.title.casefold()
+        is_named = (row is None or row.save is not None) and title.startswith(typed.casefold())
+        is_preferred = (row is not None and typed.casefold() in title) if self._is_for_futures else is_named
+        if not is_preferred:
+            return False, is_named
+        is_run = self._is_for_futures and row is not None and row.run is not None
+        return True, line.title == typed, title == typed.casefold(), is_run
 
 
 def _label_with_key(button: FormButton) -> str:
@@ -328,7 +407,7 @@ def ask_open(app: WalletProgram) -> None:
 
 def ask_future(app: WalletProgram) -> None:
     """Open the same list at the run on screen."""
-    app.push_screen(OpenDialog(is_at_open_run=True), lambda source: _open(app, source) if source else None)
+    app.push_screen(OpenDialog(is_for_futures=True), lambda source: _open(app, source) if source else None)
 
 
 def _open(app: WalletProgram, source: Source) -> None:

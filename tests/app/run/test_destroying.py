@@ -14,7 +14,7 @@ from app.run.saves.last_run import build_document, continue_run, keep_run, open_
 from app.run.saves.run_rows import RunRows
 from app.run.saves.saving import save_session
 from app.run.saves.starting import LIVE, Source, build_session
-from app.run.saves.tidying import delete_run
+from app.run.saves.tidying import delete_runs
 from app.run.work import contains, holds_work, is_work
 from chain.replay import Bookmark
 from chain.simulation.commands import MineBlock, RequestCoins
@@ -26,6 +26,7 @@ DESTRUCTIVE = {
     *("unlink", "rmdir", "rmtree", "ftruncate", "write_bytes", "Path.write_text", "open for writing", "os.remove"),
     *("os.replace", "os.rename", "shutil.move", "shutil.copy", "shutil.copy2", "shutil.copyfile", "Path.rename"),
     *("write_whole", "keep_copy", "change_database", "delete_database", "replace_file", "overwrite", "delete"),
+    "remove_file",
 }
 MEANS = {"app/base/storage/atomic.py", "app/base/storage/database.py", "app/base/storage/saves.py"}
 """These offer the means, and use them only when they are called, or to rename."""
@@ -295,7 +296,7 @@ def test_deleting_a_run_takes_its_earlier_states_along(saves):
     pay(session)
     leave(saves, session)
     assert len(list_names(saves)) == 2
-    delete_run(saves, LAST, [begin(3)])
+    delete_runs(saves, [saves.get_entry(LAST)], [begin(3)])
     assert list_names(saves) == []
 
 

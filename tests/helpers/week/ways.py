@@ -102,6 +102,7 @@ DIALOGS = {
     "terminal.timeline.run_list:OpenDialog.__init__[Rename]": "rename_save rename_run",
     "terminal.timeline.run_list:OpenDialog.__init__[Delete]": "delete_save delete_run",
     "terminal.timeline.run_list:OpenDialog._ask_to_delete[instead]": "delete_run",
+    "terminal.timeline.run_list:OpenDialog._ask_to_delete[Delete both]": Unplayed("She deletes them one at a time"),
     "terminal.timeline.run_list:OpenDialog.__init__[Compare]": Unplayed("It can lead to the other future, as Open can"),
     "terminal.timeline.undo:undo_selected": "undo_payment",
     "terminal.timeline.switching:ask_protocol": "try_protocol",

@@ -7,7 +7,7 @@ from app.base.storage.paths import get_cache, get_home, get_saves
 from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.run.saves.journal import Journal
-from app.run.saves.last_run import keep_run
+from app.run.saves.last_run import build_document, keep_run
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
 from app.run.snapshots import run_cache
@@ -124,6 +124,23 @@ def test_a_journal_stays_if_it_is_being_written_or_has_more_than_the_save(saves)
     delete("7b")
     assert len(list(saves.directory.glob("*.journal"))) == 2
     live.close()
+
+
+@pytest.mark.parametrize("more", ["caption", "time"])
+def test_a_journal_and_a_backup_stay_if_the_save_lacks_their_caption_or_ends_earlier(saves, more):
+    session = Session(build_class())
+    saves.write("7b", record(session.simulation))
+    if more == "caption":
+        session.bookmark("an evening of work")
+    else:
+        session.simulation.run_until(session.now_us + 1)
+    journal = Journal(saves.directory)
+    journal.write(journal.build_line(session))
+    journal.close(is_saved=False)
+    saves.write("other", build_document(session))
+    saves.write("other", record(build_class("Ben")), overwrite=True)
+    delete("7b")
+    assert {".journal", ".bak"} <= {path.suffix for path in saves.directory.iterdir()}
 
 
 def test_says_so_if_a_copy_cannot_be_deleted(saves):

@@ -231,7 +231,7 @@ class Desk:
 
     async def delete(self) -> None:
         name = self.choose_name()
-        erase_save(self.saves, name)
+        erase_save(self.saves, self.saves.get_entry(name))
         del self.expected[name]
 
     async def make_again(self) -> None:

@@ -1,25 +1,32 @@
 """One list has every run once, under the run that it left, and with the name that it has everywhere."""
 
 import random
+from contextlib import suppress
 
 import pytest
 from msgspec.structs import replace
 
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
+from app.run.address_holders import Holders
 from app.run.futures.branches import find_parting
 from app.run.names import name_run
-from app.run.saves.family_tree import Future, arrange, draw_lines
+from app.run.saves.family_tree import Future, arrange
 from app.run.saves.last_run import build_document, continue_document, keep_future, keep_run, open_source
 from app.run.saves.run_list import RunList
 from app.run.saves.saving import save_session
 from app.run.saves.starting import OWN, Source, build_session
-from app.run.saves.tidying import delete_run, rename_run, rename_save
+from app.run.saves.tidying import delete_runs, rename_run, rename_save
 from app.run.saves.transfer import export_save, import_save
+from app.run.saves.tree_drawing import draw_lines
 from app.run.tag import put_tag
 from app.tab.merge import import_archive
-from chain.simulation.commands import RequestCoins
-from chain.units import SECOND
+from chain.errors import InvalidTransaction
+from chain.ledger.actions import Transfer
+from chain.ledger.transaction import encode_transaction
+from chain.simulation.commands import RequestCoins, SubmitTransaction
+from chain.simulation.double_spend_attack import get_people
+from chain.units import COIN, SECOND
 from tests.helpers.class_home import ClassHome
 from tests.helpers.quiet_pilot import in_menu
 from tests.helpers.wallet_player import play, play_with_coins
@@ -73,7 +80,7 @@ def list_own(saves, session=None):
 
 def list_parents(family, futures):
     branches = arrange(futures)
-    parents = {branch.future: branches[branch.parent].future for branch in branches if branch.parent is not None}
+    parents = {branch.future: branch.parent for branch in branches}
     return [parents.get(index) for index in range(len(family))]
 
 
@@ -82,7 +89,7 @@ def test_each_future_is_under_the_run_that_it_left_also_without_a_record_of_that
     family = grow_family(saves, 9, seed)
     expected = [family.index(future.parent) if future.parent else None for future in family]
     recorded = [Future(future.tag, build_document(future)) for future in family]
-    released = [future._replace(tag=replace(future.tag, parent="")) for future in recorded]
+    released = [Future(replace(future.tag, parent=""), future.document) for future in recorded]
     assert list_parents(family, recorded) == list_parents(family, released) == expected
 
 
@@ -93,11 +100,11 @@ def test_lines_show_when_each_future_left_and_how_far_it_has_come():
     branches = arrange(
         [Future(run.tag, build_document(run)) for run in (late, work(branch(late, 70), 30), root, early)]
     )
-    assert [branch.prefix + line for branch, line in zip(branches, draw_lines(branches, 11), strict=True)] == [
-        "━━┳━┳━●    ",
-        "├   ┗●┃      ",
-        "└     ┗━━┳●  ",
-        "  └        ┗━━●",
+    assert draw_lines(branches, 18) == [
+        "━━━┳━━━┳━━●       ",
+        "   ┃   ┗━━━━┳━●   ",
+        "   ┃        ┗━━━━●",
+        "   ┗━●            ",
     ]
 
 
@@ -108,7 +115,7 @@ def test_the_futures_of_a_deleted_run_keep_their_moments_and_their_own_commands(
     late = branch(gone, 40)
     branches = arrange([Future(run.tag, build_document(run)) for run in (root, early, late)])
     positions = [(branch.future, branch.parent, branch.left_us // SECOND, branch.inherited) for branch in branches]
-    assert positions == [(0, None, 0, 0), (2, 0, 10, 1), (1, 1, 20, 2)]
+    assert positions == [(0, None, 0, 0), (2, 0, 10, 1), (1, 2, 20, 2)]
 
 
 def test_a_command_in_place_of_an_undone_one_is_the_futures_own(saves):
@@ -117,16 +124,16 @@ def test_a_command_in_place_of_an_undone_one_is_the_futures_own(saves):
     while future.catch_up_us is not None:
         future.tick(0)
     assert keep_future(saves, build_document(root)) == ""
-    lines = RunList(saves, work(future)).choices
-    assert any(line.detail.startswith("since 0:10, a faucet request") for line in lines)
+    runs = RunList(saves, work(future))
+    assert any(runs.describe(line, None).startswith("since 0:10, a faucet request") for line in runs.choices)
     assert find_parting(root, future).reason.count("In “") == 2
 
 
 def test_a_run_keeps_its_latest_name_when_its_save_goes(saves):
     left, shown = grow_family(saves, 2)
     rename_run(saves, build_document(left), "first", [shown])
-    rename_save(saves, "first", "second", [shown])
-    delete_run(saves, "second", [shown])
+    rename_save(saves, saves.get_entry("first"), "second", [shown])
+    delete_runs(saves, [saves.get_entry("second")], [shown])
     assert list_own(saves, shown)["your network"][0] == "second"
 
 
@@ -169,10 +176,8 @@ def test_parents_that_name_each_other_still_make_a_tree():
     one, other = (build_session("quiet", 1, None) for _ in range(2))
     one.tag.parent = other.tag.id
     other.tag.parent = one.tag.id
-    assert [branch.parent for branch in arrange([Future(run.tag, build_document(run)) for run in (one, other)])] == [
-        None,
-        0,
-    ]
+    root, child = arrange([Future(run.tag, build_document(run)) for run in (one, other)])
+    assert (root.parent, child.parent) == (None, root.future)
 
 
 @pytest.mark.parametrize(("count", "width"), [(7, 80), (40, 60)])
@@ -204,7 +209,7 @@ async def test_renaming_shows_everywhere_at_once_and_deleting_leaves_a_named_sav
     grow_family(saves, 2)
     async with play(tmp_path, (80, 24), ("network",)) as player:
         await player.press(*in_menu("Futures"), "f2", "ctrl+u", *"mine", "enter")
-        await player.see("└ mine", "a faucet request")
+        await player.see("mine: since", "a faucet request")
         assert len(saves.read("mine")["commands"]) == len(player.session.simulation.log)
         assert name_run(player.session) == "mine"
         await player.press("up", "f2", "ctrl+u", *"mine", "enter")
@@ -218,7 +223,7 @@ async def test_renaming_shows_everywhere_at_once_and_deleting_leaves_a_named_sav
         await player.press(*in_menu("Futures"), "down", "enter")
         await player.see("chainroom  mine")
         await player.press(*in_menu("Futures"), "up", "f8")
-        await player.see("The run “Monday” will be deleted", "saved under this name stays")
+        await player.see("The run “Monday” will be deleted", "Its save stays")
         await player.press("enter")
         assert list_own(saves, player.session) == {"your network": ["mine"], "saved by you": ["Monday", "calm"]}
 
@@ -369,3 +374,69 @@ async def test_a_future_opens_as_far_as_another_window_has_taken_it(saves, tmp_p
         await player.press(*in_menu("Futures"), "up", "enter")
         await player.until(lambda: player.session.tag.id == parent.tag.id)
         assert player.session.simulation.log == elsewhere.simulation.log
+
+
+async def test_redo_finds_futures_where_a_typed_name_continues_its_run(saves, tmp_path):
+    root, child = grow_family(saves, 2)
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        await player.press(*in_menu("redo"), "f2")
+        await player.see("also saves the run")
+        await player.press("ctrl+u", *"sandbox", "enter")
+        await player.see("sandbox: since")
+        await player.press("escape")
+        log = [*work(player.session).simulation.log]
+        for name, run in ("sandbox", child), ("quiet", root), ("sandbox", child):
+            await player.press(*in_menu("Futures"), *name, "enter")
+            await player.until(lambda run=run: player.session.tag.id == run.tag.id, name)
+            assert player.session.replay is None
+        assert [*player.session.simulation.log] == log
+
+
+async def test_a_renamed_run_is_deleted_together_with_its_save(saves, tmp_path):
+    grow_family(saves, 2)
+    async with play(tmp_path, (60, 24), ("network",)) as player:
+        await player.press(*in_menu("Futures"), "up", "f2", "ctrl+u", *"calm", "enter")
+        await player.see("calm: ")
+        await player.press("f8")
+        await player.click("Delete both")
+        await player.until(lambda: not saves.is_own("calm"))
+        assert list_own(saves, player.session) == {"your network": [name_run(player.session)]}
+
+
+@pytest.mark.parametrize("key", ["f8", "enter"])
+async def test_a_row_still_means_its_run_after_another_window_has_replaced_the_last_one(saves, tmp_path, key):
+    keep_run(saves, build_document(work(build_session("quiet", 71, None))))
+    async with play(tmp_path, (80, 24), ("network",), scenario="classroom") as player:
+        await player.press(*in_menu("Futures"), *"quiet")
+        await player.see("quiet: 0:10")
+        keep_run(saves, build_document(work(build_session("quiet", 72, None))))
+        await player.press(key)
+        if key == "f8":
+            await player.see("Delete the run?")
+            await player.press("enter")
+            await player.see("has changed in the meantime")
+        else:
+            await player.until(lambda: player.session.simulation.seed == 71)
+        assert {71, 72} <= {entry.summary["seed"] for entry in saves.get_own_entries()}
+
+
+async def test_the_selected_future_names_its_parent_and_its_last_payment(saves, tmp_path):
+    root = work(build_session("sandbox", 5, None))
+    save_session(saves, root, "monday")
+    parent = work(branch(root, 5))
+    world = parent.simulation.world
+    payer, *others = get_people(world)
+    for coins, recipient in zip((3, 5, 7), others, strict=False):
+        signed = payer.sign(world.setup.ledger.chain_id, 0, Transfer(recipient.address, coins * COIN), 1, 1, None)
+        with suppress(InvalidTransaction):  # the run keeps the command
+            parent.submit(SubmitTransaction(0, encode_transaction(signed)))
+        work(parent)
+    for run in (root, parent, branch(parent, 30)):
+        keep_future(saves, build_document(run))
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        await player.press(*in_menu("Futures"))
+        await player.see("since 0:30")
+        text = " ".join(player.text.replace("│", "").split())
+        recipient = Holders(world).describe(others[1].address)
+        assert f"branched from “branch at 0:05” · last payment: 5 CR to {recipient}, signed at 0:25" in text
+        assert "from monday" not in text
