@@ -190,7 +190,7 @@ async def test_both_runs_are_futures_after_a_restart(tmp_path: Path, monkeypatch
         assert player.app.world.consensus.name == "tendermint"
         for other, key in (("proof-of-work", "up"), ("tendermint", "down")):
             await player.press(*in_menu("Futures"))
-            await player.see("  sandbox  ", "└ under Tendermint")
+            await player.see("  sandbox  ", "  under Tendermint  ", "┗")
             await player.press(key, "enter")
             await player.until(lambda other=other: player.app.world.consensus.name == other, other)
             await player.home_again()

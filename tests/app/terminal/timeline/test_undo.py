@@ -70,7 +70,7 @@ async def test_a_newcomer_undoes_a_payment_and_returns_to_it_after_a_restart(hom
         await player.press("ctrl+q")
     async with play(home, (80, 24)) as player:
         await player.press(*in_menu("Futures"))
-        await player.see("  sandbox  ", "└ without the payment to Omar", "  └ under Tendermint")
+        await player.see("  sandbox  ", "  without the payment to Omar  ", "  under Tendermint  ")
         await player.press("up")
         await player.see("without the payment to Omar: since", "a payment")
         await player.press("up", "enter")

@@ -87,7 +87,7 @@ async def test_the_list_begins_with_the_own_run_and_its_futures(home):
         expected = ["your network", "sandbox", "branch at 0:04", "under Tendermint"]
         assert list_titles(player)[:5] == [*expected, "good starting points"]
         await player.press("o")
-        await player.see("└ branch at 0:04", "  └ under Tendermint")
+        await player.see("  branch at 0:04  ", "  under Tendermint  ", "┗")
 
 
 @pytest.mark.parametrize("keys", [("f2", *"mine", "enter"), ("f8", "enter")])
