@@ -155,7 +155,7 @@ class Clicker(Newcomer):
         self.click_text(row.search(shown)[0], "Go on with")  # the note below the list may begin with the same title
 
     def choose_save(self, name: str, expected: str) -> None:
-        self.click_text(f"└ {name} ", expected)
+        self.click_text(f"│  {name}  ", expected)
 
     def press_button(self, title: str, expected: str, steps: str = "") -> str:
         return self.click_text(title, expected)

@@ -367,7 +367,7 @@ async def _continue(user, run, agrees=None, command="run.open"):
     dialog = window.app.screen
     tag = next((future.tag for future in window.app.futures if future.tag.id == run.id), dialog._get_row().run.tag)
     is_own = not (dialog._find_future() and tag.is_visit) or run is window.own  # a future of a visit is one too
-    await leave(window, window.player.press("f4" if key.startswith("save/") else "enter"))
+    await leave(window, window.player.press("f4" if dialog._list_ways()[0].startswith("save/") else "enter"))
     await _go_on_in(user, run if window.session.tag.id == run.id else _copy(run), is_own=is_own, agrees=agrees)
     return None
 
