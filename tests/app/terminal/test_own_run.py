@@ -56,7 +56,8 @@ async def test_one_week_has_every_act_every_request_and_every_call_that_destroys
         for name in EVERYTHING.split():
             await user.perform(name)
     assert not ACTS.keys() - user.performed.keys()
-    assert not {*destroying.Request} - requests
+    unplayed = {destroying.Request.DELETE}  # she deletes a class only in a server, which has closed its journal by then
+    assert not {*destroying.Request} - requests - unplayed
     assert not {call for call in reach.list_calls() - calls if str(call[0]) not in UNPLAYED_CALLS}
 
 
