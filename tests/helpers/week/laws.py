@@ -73,9 +73,12 @@ def _iter_polls(value):
 
 
 def _names_voters(poll):
-    """Return whether a poll has a table other than that of its hands, or a list other than its answers and votes."""
-    tables = [key for key, value in poll.items() if isinstance(value, dict) and value and key != "hands"]
-    lists = [value for key, value in poll.items() if isinstance(value, list) and key != "answers"]
+    """Return whether a poll has a table other than its counts, or a list other than its choices and votes."""
+    choices_key = "choices" if "choices" in poll else "answers"
+    tables = [
+        key for key, value in poll.items() if isinstance(value, dict) and value and key not in ("hands", "unnamed")
+    ]
+    lists = [value for key, value in poll.items() if isinstance(value, list) and key != choices_key]
     is_counts = all(numbers == sorted(numbers) and {*numbers} <= {0, 1} for numbers in lists)
     return bool(tables) or not is_counts or sum(map(bool, lists)) > 1 or "Pupil " in str(poll)
 
