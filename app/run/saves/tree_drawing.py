@@ -23,12 +23,12 @@ class _Point(NamedTuple):
 
 def measure_width(branches: Sequence[Branch]) -> int:
     """Return how many cells are needed to show from which line each branch starts."""
-    return max(_place_tightly(branches).values()) + 1
+    return max(_compute_tight_columns(branches).values()) + 1
 
 
 def draw_lines(branches: Sequence[Branch], width: int) -> list[str]:
     """Return a line of so many cells for each branch."""
-    columns = _place(branches, width)
+    columns = _compute_columns(branches, width)
     lines = []
     rising: dict[int | None, set[int]] = {}  # the columns of vertical lines, by the future that they lead up to
     for branch in reversed(branches):
@@ -46,7 +46,7 @@ def draw_lines(branches: Sequence[Branch], width: int) -> list[str]:
     return lines[::-1]
 
 
-def _place_tightly(branches: Sequence[Branch]) -> dict[_Point, int]:
+def _compute_tight_columns(branches: Sequence[Branch]) -> dict[_Point, int]:
     """Return the leftmost columns, in order of time, at which each fork is between the two ends of its line."""
     by_future = {branch.future: branch for branch in branches}
     to_the_left: dict[_Point, list[_Point]] = {}
@@ -66,9 +66,9 @@ def _place_tightly(branches: Sequence[Branch]) -> dict[_Point, int]:
     return columns
 
 
-def _place(branches: Sequence[Branch], width: int) -> dict[_Point, int]:
+def _compute_columns(branches: Sequence[Branch], width: int) -> dict[_Point, int]:
     """Return the column of each point."""
-    tight = _place_tightly(branches)
+    tight = _compute_tight_columns(branches)
     needed = max(tight.values())
     spare = width - 1 - needed
     if spare < 0:
