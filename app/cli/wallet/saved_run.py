@@ -15,7 +15,7 @@ from app.base.storage.saves import get_other_tables, open_save_file
 from app.cli.base import note, open_saves, print_result, saves_option
 from app.cli.run import check_is_free, reopen
 from app.cli.scenario_options import protocol_file_option
-from app.cli.sources import is_path, open_saves_for, read_save, run_to
+from app.cli.sources import is_path, note_if_last, open_saves_for, read_save, run_to
 from app.run.address_holders import Holders
 from app.run.bookmarks import Bookmarks
 from app.run.destroying import Request, write_save
@@ -106,6 +106,8 @@ class SavedRun(NamedTuple):
         tables = self._read_other_tables()
         request = Request.PAY if self.new_name is None else None
         write_save(open_saves(), self._find_target(), document, request, other_tables=tables)
+        if self.new_name:
+            note_if_last(self.new_name)
         cache_run(simulation)
         view = TransactionViews(world, simulation.now_us).find(sent.id)
         assert view is not None

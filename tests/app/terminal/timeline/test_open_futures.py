@@ -63,3 +63,14 @@ async def test_branches_while_the_past_plays_and_saving_is_slow(home, monkeypatc
         assert player.session.parent is first
         assert player.session.tag.branched_us == first.cursor_us
         await player.until(lambda: player.session.now_us > first.cursor_us)
+
+
+async def test_a_name_typed_in_futures_means_the_run_before_the_scenario(home):
+    async with play_with_coins(home) as player:
+        await pay(player, "Omar", "5")
+        paid = player.session
+        await undo(player)
+        undone = player.session
+        await player.press(*in_menu("Futures"), *"quiet", "enter")
+        await player.until(lambda: player.session is not undone)
+        assert player.session is paid
