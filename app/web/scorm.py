@@ -20,7 +20,7 @@ from chain.errors import InvalidInput
 MAX_SUSPEND_LETTERS: Final = 4096
 """``cmi.suspend_data`` is a CMIString4096."""
 FOLDER: Final = STATIC / "scorm"
-MODULES: Final = ("platform.js", "banner.js", "note.js", "freshness.js", "outbox.js", "player.js")
+MODULES: Final = ("platform.js", "banner.js", "note.js", "backup.js", "freshness.js", "outbox.js", "player.js")
 """Each comes after those that it imports."""
 IMPORT_OR_EXPORT: Final = re.compile(r"^import [^;]+;\n|^export ", re.MULTILINE)
 MANIFEST: Final = """<?xml version="1.0" encoding="UTF-8"?>

@@ -74,7 +74,7 @@ DENY_STORAGE = """
 const deny = () => new DOMException("denied", "SecurityError");
 IDBFactory.prototype.open = () => { throw deny(); };
 CacheStorage.prototype.open = () => Promise.reject(deny());
-Object.defineProperty(self, "localStorage", { get() { throw deny(); } });
+for (const name of ["localStorage", "sessionStorage"]) Object.defineProperty(self, name, { get() { throw deny(); } });
 """
 
 
@@ -104,6 +104,7 @@ class Platform(ThreadingHTTPServer):
         self.files = {"/": COURSE.encode(), "/site/": SITE.encode(), "/scorm12.js": runtime}
         self.upload(build_package(f"{self.url}site/", build_set(["short-path"])))
         self.kept = {"cmi.core.student_id": STUDENT, "cmi.core.student_name": "Müller, Zoë"}
+        self.folder = "/package"
         self.mode = "normal"
         self.credit = ""
         """Unless it is set, only the normal mode has credit."""
@@ -120,6 +121,8 @@ class Platform(ThreadingHTTPServer):
         """The page that is sent again instead of a new one."""
         self.requests: set[str] = set()
         self.writes: list[Write] = []
+        self.scores: set[str] = set()
+        """Every score that was ever stored."""
 
     def upload(self, package: Package) -> None:
         with zipfile.ZipFile(io.BytesIO(package.content)) as archive:
@@ -133,13 +136,15 @@ class Platform(ThreadingHTTPServer):
         given = self.kept | {"cmi.core.lesson_mode": mode, "cmi.core.credit": credit}
         given.pop("cmi.core.exit", None)
         settings = {"given": given, "address": f"/store/{self.login}/{len(self.pages)}", "manner": self.manner}
-        self.pages.append(PAGE.replace("SETTINGS", json.dumps(settings)))
+        self.pages.append(PAGE.replace("FOLDER", self.folder).replace("SETTINGS", json.dumps(settings)))
         return self.pages[-1]
 
     def store(self, page: int, changes: dict[str, str]) -> None:
         changes.pop("cmi.core.session_time", None)
         if PROGRESS in changes:
             self.writes.append(Write(page, self.kept.get(PROGRESS, "").strip(), changes[PROGRESS].strip()))
+        if SCORE in changes:
+            self.scores.add(changes[SCORE])
         self.kept |= changes
 
     async def add_device(self, *, has_storage: bool = True) -> BrowserContext:
@@ -251,7 +256,7 @@ class Tab:
     async def leave(self) -> None:
         """End the package as leaving its page does, while its last requests can still be waited for."""
         await self.page.evaluate("""() => {
-          isLeaving = true;
+          dispatchEvent(new Event("beforeunload"));
           frames[0].dispatchEvent(new Event("beforeunload"));
           frames[0].dispatchEvent(new Event("pagehide"));
         }""")
@@ -311,6 +316,17 @@ class Tab:
     async def report(self, fields: dict) -> None:
         await self.page.frames[2].evaluate("fields => report(fields)", fields)
         await self.settle()
+
+    async def touch_task(self) -> None:
+        await self.report({"type": "activity"})
+
+    async def download(self) -> None:
+        """Follow a link to a file, which fires ``beforeunload`` although the page stays."""
+        await self.page.evaluate("for (const view of [top, frames[0]]) view.dispatchEvent(new Event('beforeunload'))")
+        await self.settle()
+
+    async def get_backups(self) -> dict[str, str]:
+        return await self.page.evaluate("({ ...sessionStorage })")
 
     async def get_state(self) -> str:
         return await self.page.evaluate("frames[0].frames[0].state")

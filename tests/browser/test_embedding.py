@@ -145,6 +145,13 @@ async def test_a_package_resumes_on_another_device_with_its_miss(host: Host, pla
     frame = tab.lessons
     await start(frame)
     await make_guess(frame)
+    await expect(frame.locator("#lesson")).to_have_attribute("data-stage", "step")
+    await tab.pass_time(20)
+    await tab.page.evaluate("frames[0].addEventListener('message', ({ data }) => (window.lastType = data.type))")
+    await frame.locator("h1").click()  # postpones the timeout without any progress
+    await tab.page.wait_for_function("window.lastType === 'activity'")
+    await tab.pass_time(20)
+    assert not await tab.is_stopped()
     await pick_miner(frame, forks, 1, forks.step[0].solution)
     await frame.locator("#continue").click()
     platform.outage = "503"

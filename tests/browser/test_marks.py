@@ -111,7 +111,7 @@ async def test_progress_that_is_too_long_is_not_sent(platform: Platform) -> None
     assert len(platform.kept[PROGRESS]) == MAX_SUSPEND_LETTERS
 
 
-async def test_the_browser_keeps_only_checksums_and_counts(platform: Platform) -> None:
+async def test_the_browser_keeps_only_checksums_and_counts_of_confirmed_progress(platform: Platform) -> None:
     tab = await platform.enter()
     await tab.answer("r1")
     [(key, text)] = await tab.page.evaluate("Object.entries(localStorage)")
@@ -119,6 +119,7 @@ async def test_the_browser_keeps_only_checksums_and_counts(platform: Platform) -
     assert key.removeprefix("chainroom-scorm-").isdigit()
     assert [type(checksum) for checksum in note["trail"].pop("sums")] == [int, int]
     assert note == {"writes": 2, "trail": {"confirmed": 2}}
+    assert await tab.get_backups() == {}
 
 
 # Old pages ------------------------------------------------------------------------------------------------------------
@@ -274,6 +275,8 @@ async def test_another_attempt_in_the_same_browser_starts_empty(platform: Platfo
     second = await platform.enter(first.device)
     await second.expect_open("")
     await second.answer("r-new")
+    if student == STUDENT:
+        await first.answer("r-old")
     await first.pass_time()
     assert (platform.kept[PROGRESS], await first.is_stopped()) == ("1;r-new", student == STUDENT)
 
@@ -315,8 +318,6 @@ async def test_the_last_score_arrives_after_an_outage(platform: Platform, manner
     if waits:
         await tab.pass_time()
         await expect(tab.alert).to_be_hidden()
-    if waits and manner == "doesn't wait":
-        return  # its requests may overtake each other
     await tab.close()
     assert {name: value for name, value in platform.kept.items() if "student" not in name} == {
         PROGRESS: "1.2;done",
@@ -425,7 +426,7 @@ async def test_what_is_in_doubt_leaves_with_a_page_that_ends_unannounced(platfor
     platform.outage = "503"
     await tab.answer("r1")
     platform.outage = ""
-    await tab.page.evaluate("isLeaving = true; frames[0].dispatchEvent(new Event('pagehide'))")
+    await tab.page.evaluate("mod_scorm_useBeaconAPI = true; frames[0].dispatchEvent(new Event('pagehide'))")
     await tab.settle()
     assert [platform.kept.get(name) for name in (PROGRESS, SCORE, "cmi.core.exit")] == ["1;r1", "1", "suspend"]
 
@@ -457,10 +458,10 @@ async def test_after_a_new_login_the_page_says_that_waiting_will_not_help(platfo
 
 async def test_a_platform_that_has_stopped_waiting_for_its_server_confirms_nothing(platform: Platform) -> None:
     tab = await platform.enter()
-    await tab.page.evaluate("isLeaving = true")  # as after a download
+    await tab.page.evaluate("manner = 'sends beacons'")
     await tab.answer("r1", "r2")
-    await expect(tab.alert).to_contain_text(REFUSED)
-    await tab.close()
+    await tab.pass_time()
+    await expect(tab.alert).to_contain_text(UNCONFIRMED)
     assert platform.kept[SCORE] == "2"
 
 
@@ -477,14 +478,14 @@ async def test_a_page_that_cannot_store_stops_no_other(platform: Platform) -> No
 
 
 @pytest.mark.parametrize(("stored", "is_lost"), [("", True), ("1;r1", True), ("1;r1;r2", False), ("1;r-phone", False)])
-async def test_entering_says_whether_an_answer_has_not_arrived(platform: Platform, stored, is_lost) -> None:
+async def test_a_new_tab_says_whether_an_answer_has_not_arrived(platform: Platform, stored, is_lost) -> None:
     tab = await platform.enter()
     platform.outage = "503"
     await tab.answer("r1", "r2")
     await tab.leave()
     platform.outage = ""
     platform.kept[PROGRESS] = stored
-    await tab.enter()
+    tab = await platform.enter(tab.device)
     assert (await tab.is_stopped(), LOST in await tab.alert.text_content()) == (False, is_lost)
 
 
@@ -493,7 +494,7 @@ async def test_a_loss_is_shown_beside_an_outage_that_goes_on(platform: Platform)
     await tab.answer("r1")
     platform.outage = "writes break off"
     await tab.answer("r2")
-    await tab.reload()
+    tab = await platform.enter(tab.device)
     await expect(tab.alert).to_contain_text(UNCONFIRMED)
     await expect(tab.alert).to_contain_text(LOST)
 

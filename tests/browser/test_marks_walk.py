@@ -1,6 +1,7 @@
 """A student does random things to a SCORM package on two devices, while the platform has its troubles.
 
 An answer that was stored without a warning stays stored, and a page without a warning has the platform's mark.
+Unsent answers survive a long break, and no placeholder score is ever stored.
 The manual's one exception is a page that was in use while another device went on.
 """
 
@@ -45,6 +46,7 @@ class Walk:
         return self.tabs[-1]
 
     async def check(self) -> None:
+        assert all(score.isdigit() for score in self.platform.scores)
         for tab in self.tabs:
             page = await tab.get_page_number()
             if page not in self.devices_of_pages:
@@ -134,6 +136,25 @@ class Walk:
         for tab in self.tabs:
             await tab.pass_time(45)
 
+    async def take_a_break_in_an_outage(self) -> None:
+        await self.end_outage()
+        await self.reload()
+        await self.answer()
+        await self.check_mark(self.tab)
+        await self.begin_outage()
+        state = await self.tab.get_state()
+        await self.take_a_break()
+        await self.end_outage()
+        await self.reload()
+        await self.tab.expect_open(state)
+
+    async def download(self) -> None:
+        await self.tab.download()
+        await self.answer()
+
+    async def touch_task(self) -> None:
+        await self.tab.touch_task()
+
     async def take_step(self, name: str) -> None:
         print(name)  # for the report of a failed test
         await getattr(self, name)()
@@ -147,6 +168,7 @@ STEPS = (
     *["answer"] * 8,
     *["enter", "switch_tabs", "begin_outage", "end_outage"] * 3,
     *["answer_while_switching_tabs", "reload", "go_back", "restore", "duplicate"] * 2,
+    *["download", "touch_task", "take_a_break_in_an_outage"] * 2,
     "log_in_again",
     "take_a_break",
 )

@@ -14,6 +14,8 @@ const RELOAD_OPENER = "close this window, reload the whole page of your course, 
 /** The stored values are in the platform's page, so reloading a pop-up wouldn't renew them. */
 const isPopUp = platform !== null && platform.top !== window.top;
 const RELOAD = isPopUp ? RELOAD_OPENER : RELOAD_HERE;
+const REPEAT = "Please repeat any task or step that is no longer shown as done.";
+const KEEP_TAB = "Your last answers may not be stored yet. Use the same tab of your course, or you may lose them.";
 /** The problems that stop the page for good. It then calls the platform no more. */
 const STOPS = {
   outdated: `This page may not have your latest progress, so it has stopped. To go on, ${RELOAD}`,
@@ -23,32 +25,44 @@ const STOPS = {
 const WARNINGS = {
   refused:
     "Your course can be reached, but is not storing your progress, perhaps because your login has ended or changed. " +
-    "Waiting is unlikely to help. To go on, open these lessons from your course again.",
+    "Waiting is unlikely to help. To go on, open these lessons from your course again, in the same tab.",
   unconfirmed:
     "Your course has not confirmed that it has stored your progress. " +
-    "Check your connection, and keep this page open. It will keep trying.",
+    "Check your connection, and keep this page open. It retries while it is visible and in use. " +
+    "After a long break, it asks for a reload, and you may have to repeat your last answers.",
   silent: `The lessons don't load from ${site.origin}${site.pathname}. Check your connection, or tell your teacher.`,
-  lost: "Your course does not have the last progress that you made in this browser. Please repeat what is missing.",
   noCredit: "Your course has opened this only for a look, so nothing that you do here is stored or graded.",
   noPlatform: "No learning platform answers, so your work is not graded. Open these lessons from your course.",
 };
+/** The next answer ends these notices, so they are shown beside any warning. */
+const LOSSES = {
+  lost: `Your course does not have the last progress that you made in this browser. ${REPEAT}`,
+  notRestored: `Your course's progress differs from this tab's, so your last answers here may be missing. ${REPEAT}`,
+};
 const ENDED_BY_RELOAD = ["outdated", "failed"];
 
-/** @typedef {keyof typeof STOPS | keyof typeof WARNINGS} Problem */
+/** @typedef {keyof typeof STOPS | keyof typeof WARNINGS | keyof typeof LOSSES} Problem */
 
 const problems = new Set();
 
 export const isStopped = () => Object.keys(STOPS).some((problem) => problems.has(problem));
+
+/** Return the text of the first problem in a table that the page has. */
+const findText = (texts) => Object.entries(texts).find(([problem]) => problems.has(problem))?.[1];
 
 /** Say whether the page has a problem now. */
 export function setProblem(/** @type {Problem} */ problem, isPresent = true) {
   if (isStopped()) return;
   if (isPresent) problems.add(problem);
   else problems.delete(problem);
-  const [shown = "", text = ""] = Object.entries({ ...STOPS, ...WARNINGS }).find(([name]) => problems.has(name)) ?? [];
-  const hidesLoss = problems.has("lost") && shown !== "lost" && !isStopped(); // the next answer ends that notice
-  const whole = hidesLoss ? `${text} ${WARNINGS.lost}` : text;
+  const needsReload = ENDED_BY_RELOAD.some((name) => problems.has(name));
+  const texts = isStopped()
+    ? [findText(STOPS), needsReload && problems.has("unconfirmed") && KEEP_TAB]
+    : [findText(WARNINGS), findText(LOSSES)];
+  const whole = texts.filter(Boolean).join(" ");
   if (problemText.textContent !== whole) problemText.textContent = whole; // a screen reader would repeat it
-  reloadButton.hidden = isPopUp || !ENDED_BY_RELOAD.includes(shown);
+  reloadButton.hidden = isPopUp || !needsReload;
   frame.hidden = isStopped();
+  // At the top of the window, the platform's menu bar could cover it.
+  if (isStopped()) problemText.scrollIntoView({ block: "center", behavior: "instant" });
 }

@@ -65,6 +65,7 @@ export function confirmCurrent(/** @type {Note} */ note) {
   return !isStopped();
 }
 
+/** Postpone the timeout, unless it has passed. */
 export function countUse() {
-  lastUsedMs = Date.now();
+  if (!isLongAgo(lastUsedMs)) lastUsedMs = Date.now();
 }

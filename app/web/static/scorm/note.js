@@ -7,7 +7,7 @@
  */
 
 /** Return a number that stands for a text (FNV-1a). */
-function computeChecksum(text) {
+export function computeChecksum(text) {
   return [...text].reduce((sum, letter) => Math.imul(sum ^ letter.codePointAt(0), 0x01000193) >>> 0, 0x811c9dc5);
 }
 

@@ -1,15 +1,16 @@
 // Sends values to the platform until it has confirmed them, and warns the student meanwhile.
 import { setProblem } from "./banner.js";
 import { confirmCurrent } from "./freshness.js";
-import { commit, probeServer, setValues } from "./platform.js";
+import { commit, feignCommit, probeServer, setValues } from "./platform.js";
 
+/** @import {Backup} from "./backup.js" */
 /** @import {Note} from "./note.js" */
 
 export const MAX_SUSPEND_LETTERS = 4096;
 /** One refusal by a server that is up may have been the end of an outage. */
 const MAX_CHANCE_REFUSALS = 1;
 
-/** Return another value, which does no harm if it is the last to arrive. */
+/** Return another value, which does little harm if a platform stores it. */
 function findStandIn(name, value) {
   if (name.endsWith(".score.raw")) return Math.abs(Number(value) - 0.01).toFixed(2);
   if (name.endsWith("status")) return value === "incomplete" ? "browsed" : "incomplete";
@@ -20,6 +21,7 @@ function findStandIn(name, value) {
 
 export class Outbox {
   #note;
+  #backup;
   /** @type {Record<string, string>} All that the platform should hold, by the names of its elements. */
   #wanted = {};
   /** Whether the platform may lack some of that. */
@@ -29,15 +31,21 @@ export class Outbox {
   /** How many writes in a row were refused while the server was up. */
   #refusals = 0;
 
-  constructor(/** @type {Note} */ note) {
+  constructor(/** @type {Note} */ note, /** @type {Backup} */ backup) {
     this.#note = note;
+    this.#backup = backup;
+  }
+
+  isConfirmed() {
+    return !this.#isInDoubt && this.#probing === 0;
   }
 
   /** Send values at once, because browsers drop the requests of a page that is closing. */
   async store(values) {
     if (!confirmCurrent(this.#note)) return;
     Object.assign(this.#wanted, values);
-    const outcome = this.#send();
+    if (this.#isInDoubt) this.#prepareResending();
+    const outcome = commit(this.#wanted);
     if (outcome === "accepted") this.#note.countWrite();
     this.#setDoubt(outcome !== "accepted");
 
@@ -46,15 +54,13 @@ export class Outbox {
     const server = await probeServer();
     this.#probing -= 1;
     if (!confirmCurrent(this.#note)) return;
-    if (server === "down" && !this.#isInDoubt) {
-      this.#prepareResending();
-      this.#setDoubt(true);
-    }
+    if (server === "down") this.#setDoubt(true);
 
     this.#refusals = outcome === "refused" && server === "up" ? this.#refusals + 1 : 0;
     setProblem("refused", this.#isInDoubt && this.#refusals > MAX_CHANCE_REFUSALS);
-    if (this.#isInDoubt || this.#probing > 0) return;
+    if (!this.isConfirmed()) return;
     this.#note.confirm();
+    this.#backup.erase();
     setProblem("unconfirmed", false);
   }
 
@@ -65,11 +71,14 @@ export class Outbox {
 
   /** A reload asks for its page before this one ends. So what is in doubt has to leave earlier, to be on that page. */
   sendBeforeLeaving() {
-    if (this.#isInDoubt && confirmCurrent(this.#note)) commit(this.#wanted);
+    if (!this.#isInDoubt || !confirmCurrent(this.#note)) return;
+    this.#prepareResending();
+    commit(this.#wanted, { isLeaving: true });
   }
 
   /** Set the values that the end of the session stores. */
   setLastValues() {
+    if (this.#isInDoubt) this.#prepareResending();
     setValues(this.#isInDoubt ? this.#wanted : {});
   }
 
@@ -79,26 +88,12 @@ export class Outbox {
     if (isInDoubt) setProblem("unconfirmed");
   }
 
-  #send() {
-    const needsStandIns = this.#isInDoubt && !document.hidden; // in a hidden tab, they would be all that is sent
-    const outcomeOfStandIns = needsStandIns ? this.#commitStandIns() : "accepted";
-    if (outcomeOfStandIns !== "accepted") return outcomeOfStandIns;
-    const outcome = commit(this.#wanted);
-    if (outcome !== "accepted") this.#prepareResending();
-    return outcome;
-  }
-
-  /** Make sure that leaving the page sends everything. From a hidden tab, the stand-ins might arrive last. */
-  #prepareResending() {
-    if (!document.hidden) this.#commitStandIns();
-  }
-
   /**
    * Moodle sends only the values that differ from its last request, whether that arrived or not. So after a failure,
-   * each value has to change before it is sent again.
+   * each value has to change before it is sent again. The true values must follow at once.
    */
-  #commitStandIns() {
+  #prepareResending() {
     const entries = Object.entries(this.#wanted).map(([name, value]) => [name, findStandIn(name, value)]);
-    return commit(Object.fromEntries(entries));
+    feignCommit(Object.fromEntries(entries));
   }
 }

@@ -1,11 +1,12 @@
 // The page of a SCORM 1.2 package. It frames the lessons, and passes their progress on to the learning platform.
 // Packages stay on platforms for years, so this knows only the messages of docs/embedding.md. app/web/scorm.py joins
 // this folder's modules into one script, so their names must differ.
+import { Backup } from "./backup.js";
 import { frame, isStopped, reloadButton, setProblem, site } from "./banner.js";
 import { confirmCurrent, countUse, findProof, SUFFICIENT_PROOFS } from "./freshness.js";
 import { Note } from "./note.js";
 import { MAX_SUSPEND_LETTERS, Outbox } from "./outbox.js";
-import { beginSession, commit, endSession, getValue, platform } from "./platform.js";
+import { beginSession, commit, endSession, getValue, moodleActivity, platform } from "./platform.js";
 
 const MAX_STUDENT_LETTERS = 200;
 const SITE_PATIENCE_MS = 20_000;
@@ -16,7 +17,8 @@ const STATUS = "cmi.core.lesson_status";
 
 /** The text from which the lessons go on. */
 let suspended = "";
-/** @type {{note: Note, outbox: Outbox} | null} Null unless the work counts. Then none of it is written. */
+let isComplete = false;
+/** @type {{note: Note, backup: Backup, outbox: Outbox} | null} Null if the work doesn't count and isn't written. */
 let graded = null;
 
 /** Return the set's two numbers, as far as it has them, as objectives. */
@@ -45,15 +47,32 @@ function needsRepair(results) {
   return isScoreWrong || ![results[STATUS], "passed", "failed"].includes(getValue(STATUS));
 }
 
+/** Finished, confirmed work can stay on an outdated page. In Moodle, a reload could start another attempt. */
+const isSettled = () => isComplete && graded?.outbox.isConfirmed();
+
+/** Stop an outdated page before the student does work that it couldn't store. */
+function stopIfOutdated() {
+  if (graded && !isSettled()) confirmCurrent(graded.note);
+}
+
+function noteActivity() {
+  stopIfOutdated();
+  countUse();
+}
+
 function keep(report) {
   const isNew = report.state !== suspended;
   suspended = report.state;
-  if (!graded || !confirmCurrent(graded.note)) return;
-  countUse();
+  isComplete = report.is_complete;
+  noteActivity();
+  if (!graded || isStopped()) return;
   if (report.state.length > MAX_SUSPEND_LETTERS) return setProblem("full");
   const results = buildResults(report);
   if (isNew) {
+    if (!confirmCurrent(graded.note)) return;
     setProblem("lost", false);
+    setProblem("notRestored", false);
+    graded.backup.add(report);
     graded.note.add(report.state);
     graded.outbox.store({ "cmi.suspend_data": report.state, ...results });
   } else if (needsRepair(results)) graded.outbox.store(results);
@@ -65,30 +84,54 @@ function getStudent() {
   return student.slice(0, MAX_STUDENT_LETTERS);
 }
 
+function openBackup(given) {
+  const activity = moodleActivity || `${location.pathname}${location.search}`;
+  return new Backup(`${activity} ${site.href}`, getStudent(), given);
+}
+
 /** Begin to store the work, if the page can prove enough. */
 function beginGraded(given, proof, status) {
-  const note = new Note(`${site.href} ${getStudent()}`, given);
+  // Elsewhere, the path may differ between two tabs of one activity, which have to share their note.
+  const note = new Note(`${moodleActivity}${site.href} ${getStudent()}`, given);
   const relation = note.compare(given);
   if (!SUFFICIENT_PROOFS[relation].includes(proof)) return setProblem("outdated");
-  setProblem("lost", ["lacksUnconfirmed", "lacksConfirmed"].includes(relation));
 
-  const outbox = new Outbox(note);
-  graded = { note, outbox };
+  const backup = openBackup(given);
+  const unsent = backup.find();
+  // Restoring must not replace answers that were confirmed to another tab.
+  const restored = unsent?.fits && relation !== "lacksConfirmed" ? unsent.report : null;
+  const isLost = ["lacksUnconfirmed", "lacksConfirmed"].includes(note.compare(restored?.state ?? given));
+  if (!restored) backup.erase();
+
+  const outbox = new Outbox(note, backup);
+  graded = { note, backup, outbox };
   // Without "suspend", a platform may drop the progress.
   const isNew = ["not attempted", "browsed"].includes(status);
   outbox.store({ "cmi.core.exit": "suspend", ...(isNew && { [STATUS]: "incomplete" }) });
+  if (restored) keep(restored);
+  setProblem("lost", isLost);
+  setProblem("notRestored", unsent !== null && !restored);
+  watchPage(outbox);
+}
 
-  const check = () => confirmCurrent(note) && outbox.retry();
+function watchPage(/** @type {Outbox} */ outbox) {
+  const check = () => {
+    stopIfOutdated();
+    outbox.retry();
+  };
   setInterval(check, RETRY_MS);
   addEventListener("online", check);
-  addEventListener("storage", () => confirmCurrent(note));
+  addEventListener("storage", stopIfOutdated);
   // The platform's page has to notice first that it is visible again.
   document.addEventListener("visibilitychange", () => setTimeout(check));
   addEventListener("beforeunload", () => outbox.sendBeforeLeaving());
 }
 
-function beginUngraded(status) {
+function beginUngraded(given, status) {
   setProblem("noCredit");
+  // If the last answer arrived while its page was closing, a review is the first to learn of it.
+  const backup = openBackup(given);
+  if (backup.find()?.report.state === given) backup.erase();
   // In any mode, Moodle takes leaving without a status for completion, and then opens the attempt only for review.
   if (status === "not attempted") commit({ [STATUS]: "browsed" });
 }
@@ -101,12 +144,12 @@ function connect(proof) {
   const mode = getValue("cmi.core.lesson_mode"); // optional, so it may be empty
   const isGraded = !["browse", "review"].includes(mode) && getValue("cmi.core.credit") !== "no-credit";
   const status = getValue(STATUS) || "not attempted";
-  if (isGraded) beginGraded(given, proof, status);
-  else beginUngraded(status);
   // With the student's own numbers, a preview would be a free try at the exam.
-  if (!isGraded && mode !== "review") return PREVIEW_STUDENT;
-  suspended = given;
-  return getStudent();
+  const isPreview = !isGraded && mode !== "review";
+  suspended = isPreview ? "" : given;
+  if (isGraded) beginGraded(given, proof, status);
+  else beginUngraded(given, status);
+  return isPreview ? PREVIEW_STUDENT : getStudent();
 }
 
 function finish() {
@@ -127,6 +170,7 @@ function openLessons(student) {
       const resume = { source: "chainroom", version: 1, type: "resume", state: suspended, wants_score: true };
       if (student) frame.contentWindow?.postMessage(resume, site.origin);
     } else if (data.type === "suspend") keep(data);
+    else if (data.type === "activity") noteActivity();
   });
   setProblem("noPlatform", !student);
   frame.src = student ? `${site.href}&student=${encodeURIComponent(student)}` : site.href;

@@ -8,6 +8,8 @@ import { store } from "./state.js";
 
 const VERSION = 1;
 const HEIGHT_PX = 600;
+/** A screen reader may cause only the last two. */
+const ACTIVITY_EVENTS = ["pointerdown", "keydown", "click", "input"];
 const ESCAPES = { "&": "&amp;", '"': "&quot;", "<": "&lt;", ">": "&gt;" };
 
 export const IS_FRAMED = parent !== window;
@@ -71,6 +73,11 @@ function reportSuspended({ page, hosted }, before) {
   store.update({ hosted: { ...hosted, state: suspended.state } });
 }
 
+/** A task can take long without changing the progress, and the host can't see events in this frame. */
+function reportActivity() {
+  if (store.state.hosted) tellHost("activity");
+}
+
 /** Return the target of the list of a student's set; empty if the address names none. */
 function findList(/** @type {string} */ hash) {
   const fields = new URLSearchParams(hash.slice(1));
@@ -111,6 +118,7 @@ function submitByHand(event) {
 export function joinHost() {
   addEventListener("click", submitByHand);
   addEventListener("message", onMessage);
+  for (const type of ACTIVITY_EVENTS) addEventListener(type, reportActivity, { capture: true });
   store.subscribe(reportProgress);
   store.subscribe(reportSuspended);
   tellHost("ready");
