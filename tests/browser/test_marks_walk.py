@@ -153,7 +153,8 @@ class Walk:
         await self.answer()
 
     async def touch_task(self) -> None:
-        await self.tab.touch_task()
+        if not await self.tab.is_stopped():
+            await self.tab.touch_task()
 
     async def take_step(self, name: str) -> None:
         print(name)  # for the report of a failed test
