@@ -22,7 +22,7 @@ from uvicorn.protocols.http.auto import AutoHTTPProtocol
 
 from app.base.storage.paths import get_shipped_site, list_site_folders
 from app.server.authentication import BODY_LIMIT_BYTES, DEV_BODY_LIMIT_BYTES, HEALTH, Authenticator, Guard, allow
-from app.server.class_api import add_routes, build_class_api
+from app.server.class_api import build_class_api
 from app.server.classroom.room import Classroom
 from app.server.description import describe
 from app.server.forwarding import LocalForwarding
@@ -85,8 +85,9 @@ def build_api(
     max_body_bytes = DEV_BODY_LIMIT_BYTES if is_dev else BODY_LIMIT_BYTES
     room = room or Classroom(host, access)
     api = build_class_api(room, access, max_body_size=max_body_bytes, lifespan=broadcast_while_serving, **about)
-    add_routes(api, nodes, blocks, transactions, addresses, contracts, live, jobs, analytics, joining, classes)
-    add_routes(api, page, docs, rpc)
+    versioned = (nodes, blocks, transactions, addresses, contracts, live, jobs, analytics, joining, classes)
+    for router in (*versioned, page, docs, rpc):
+        api.include_router(router)
     api.state.service = service or Service(
         host, access, list_accounts() if is_dev else {}, console=Console(print_line) if print_line else None
     )

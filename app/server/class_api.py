@@ -2,7 +2,7 @@
 
 from typing import Any, Final
 
-from fastapi import APIRouter, FastAPI
+from fastapi import FastAPI
 
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
@@ -28,14 +28,6 @@ def build_class_api(room: Classroom, access: Authenticator, **options: Any) -> F
     api.state.host = room.host
     api.state.access = access
     api.state.classroom = room
-    add_routes(api, *ROUTERS)
+    for router in ROUTERS:
+        api.include_router(router)
     return api
-
-
-def add_routes(api: FastAPI, *routers: APIRouter) -> None:
-    """Add routes as they are, without their routers' lifespans.
-
-    ``include_router`` would build each one again, while the first request waits.
-    """
-    for router in routers:
-        api.routes.extend(router.routes)
