@@ -1,4 +1,4 @@
-# After the tests, a push to main publishes the page, and a tag makes a release. CONTRIBUTING.md says what to set up.
+# After the tests, a push to main publishes the page, and a tag makes a release. docs/maintaining.md says what to set up.
 name: Publish
 
 on:
