@@ -1,4 +1,4 @@
-"""The [metrics](analytics.md) of the page Analytics, by their names or their IDs at Coin Metrics."""
+"""The [metrics](analytics.md) on the Analytics page, by their names or their IDs at Coin Metrics."""
 
 from functools import cache
 from math import isnan, nan
