@@ -228,13 +228,13 @@ ascii_option = click.option(
     help="Use only ASCII characters in the interface.",
 )
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
-force_option = click.option("--force", is_flag=True, help="Overwrite an existing one.")
+force_option = click.option("--force", is_flag=True, help="Overwrite an existing file or save.")
 fault_option = click.option(
     "--fault",
     "faults",
     multiple=True,
     metavar="'AT FAULT …'",
-    help="Let something go wrong, such as '5m partition europe for 2m'. May be repeated.",
+    help="Inject a fault, such as '5m partition europe for 2m'. May be repeated.",
 )
 seed_option = click.option(
     "--seed", type=click.IntRange(0, SEED_LIMIT), metavar="N", help="Random seed; the same seed gives the same run."

@@ -209,13 +209,15 @@ async def _serve(server: "Server", service: "Service", listeners: list["socket"]
     default=["127.0.0.1"],
     callback=_check_hosts,
     metavar="ADDRESS",
-    help="Address to listen on. Whoever reaches it controls the chain.  [default: 127.0.0.1]",
+    help="Address to listen on. Anyone who can connect controls the chain.  [default: 127.0.0.1]",
 )
 @click.option(
     "--allow-host", "names", multiple=True, metavar="NAME", help="Host name to accept in requests. May be repeated."
 )
 @click.option("-a", "--accounts", type=click.IntRange(1, 1000), metavar="N", help="Funded accounts.  [default: 10]")
-@click.option("--balance", type=click.IntRange(0, 10**18), metavar="ETH", help="Balance of each.  [default: 10000]")
+@click.option(
+    "--balance", type=click.IntRange(0, 10**18), metavar="ETH", help="Balance of each account.  [default: 10000]"
+)
 @click.option("-m", "--mnemonic", metavar="PHRASE", help="Recovery phrase of the accounts. It is not saved or printed.")
 @click.option("--derivation-path", metavar="PATH", help="Path before an account's number.  [default: m/44'/60'/0'/0/]")
 @click.option(
@@ -238,7 +240,7 @@ async def _serve(server: "Server", service: "Service", listeners: list["socket"]
     "--gas-limit",
     type=click.IntRange(21_000, 10**12),
     metavar="GAS",
-    help="Gas of a block, and so of a transaction, call or estimate.  [default: 30000000]",
+    help="Gas limit for blocks, transactions, calls and estimates.  [default: 30000000]",
 )
 @click.option(
     "--base-fee",
@@ -254,7 +256,10 @@ async def _serve(server: "Server", service: "Service", listeners: list["socket"]
     help="Price that the node suggests, unless the base fee is higher.  [default: the base fee and 1 gwei]",
 )
 @click.option(
-    "--code-size-limit", type=click.IntRange(1, 1 << 30), metavar="BYTES", help="Size of a contract.  [default: 24576]"
+    "--code-size-limit",
+    type=click.IntRange(1, 1 << 30),
+    metavar="BYTES",
+    help="Maximum contract size.  [default: 24576]",
 )
 @click.option("--disable-code-size-limit", is_flag=True, help="Allow contracts of any size.")
 @click.option(
@@ -282,7 +287,7 @@ def dev(
     settings: tuple[str, ...],
     **given: Any,
 ) -> None:
-    """Run a development chain for Ethereum's tools, with Anvil's flags. The SAVE "last" continues the last one."""
+    """Run a development chain for Ethereum's tools, with Anvil's flags. Pass "last" to resume the previous chain."""
     from app.base.storage.saves import LAST
     from app.cli.serve import write_log
     from app.cli.served_run import ServeRequest, open_served

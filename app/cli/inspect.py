@@ -32,7 +32,7 @@ EPILOG: Final = f"Instead of data, name an example: {', '.join((GENESIS, *EXAMPL
 @click.option("--spent", multiple=True, metavar="FILE_OR_HEX", help="A transaction or block whose outputs it spends.")
 @click.option("--esplora", metavar="URL", help="Fetch a height, a hash or 'latest' from this server, and verify it.")
 @click.option(
-    "--network", type=click.Choice(NETWORKS), help="Judge Bitcoin data for this network, instead of guessing."
+    "--network", type=click.Choice(NETWORKS), help="Validate Bitcoin data against this network, instead of guessing."
 )
 @json_option
 def inspect_data(data: str, spent: tuple[str, ...], esplora: str | None, network: str | None, as_json: bool) -> None:

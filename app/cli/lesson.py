@@ -24,8 +24,10 @@ encoding_option = click.option(
     "--encoding", default="", help="Encoding of the class list, such as windows-1250 [default: detected]."
 )
 
-code_option = click.option("--code", default="", help="Code of the assignment [default: the one kept for NAMES].")
-resit_option = click.option("--resit", "is_resit", is_flag=True, help="Make a new code, which gives new numbers.")
+code_option = click.option("--code", default="", help="Code of the assignment [default: the code saved for NAMES].")
+resit_option = click.option(
+    "--resit", "is_resit", is_flag=True, help="Create a new code, so that the questions use new numbers."
+)
 
 
 @cli.group("lesson")
@@ -78,7 +80,7 @@ def _list_groups(as_json: bool) -> None:
 
 @lesson.command("start", short_help="Start a lesson, or several.")
 @click.argument("names", nargs=-1, required=True, shell_complete=offer("lesson"))
-@click.option("--student", default="", help="Do it as homework, with the seed for this name or ID.")
+@click.option("--student", default="", help="Take the lessons as homework, using the seed for this name or ID.")
 @click.option("--code", default="", help="The code of the homework, if you have no link.")
 @seed_option
 @saves_option
@@ -86,7 +88,7 @@ def _list_groups(as_json: bool) -> None:
 def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | None) -> None:
     """Start the lessons NAMES, those in files, or those of a homework link.
 
-    A name can also be unit-NAME, exam-NAME or short-path. Homework and lists go on where they were left.
+    A name can also be unit-NAME, exam-NAME or short-path. Homework and lists of lessons resume where you left off.
     """
     from app.cli.lesson_assign import ask_for_name
     from app.cli.root import open_interface
@@ -203,10 +205,10 @@ def assign_lesson(
     force: bool,
     as_json: bool,
 ) -> None:
-    """Print each student's link or command for the lessons NAMES, in this order, and their seed for a single one.
+    """Print each student's link or command for the lessons NAMES. For a single lesson, also print their seed.
 
-    A name can also be unit-NAME, exam-NAME or short-path, as "lesson list --units" shows them. The assignment's code
-    is kept, so the same lessons get the same links until you ask for a resit.
+    Lessons are assigned in the order given. A name can also be unit-NAME, exam-NAME or short-path (see "lesson list
+    --units"). The assignment's code is saved, so the same lessons get the same links until you ask for a resit.
     """
     from app.base.storage.atomic import STANDARD_STREAM
     from app.cli.lesson_assign import Handout, choose_code, confirm_namesakes, read_list, remember_code
@@ -243,7 +245,7 @@ def write_scorm(
 ) -> None:
     """Write a SCORM 1.2 package of the lessons, units or exams NAMES, for Moodle and other learning platforms.
 
-    It shows the browser version, resumes on any device, and reports a score. That score is not verified.
+    The package embeds the browser version, resumes on any device, and reports a score. That score is not verified.
     """
     from app.base.storage.paths import get_site
     from app.cli.lesson_assign import choose_code, remember_code
@@ -285,31 +287,38 @@ def _write_list(target: Path, content: bytes, force: bool) -> None:
     "--set",
     "assigned",
     metavar="NAMES",
-    help="The lessons that were assigned together, such as forks,fees. They get one mark [default: one each].",
+    help="The lessons that were assigned together, such as forks,fees. They share one result [default: one each].",
 )
 @click.option(
     "--code",
     "codes",
     multiple=True,
-    help='Code with which exams count, or "none" [default: the one kept here, or else that of most hand-ins].',
+    help='Mark only exams taken with this code, or "none" [default: the saved code, or else the most common one].',
 )
-@click.option("--match", "matches", multiple=True, metavar="NAME=STUDENT", help="Whose work a doubtful hand-in is.")
-@click.option("--misconceptions", "shows_choices", is_flag=True, help="Also show and write what the class chose first.")
+@click.option(
+    "--match", "matches", multiple=True, metavar="NAME=STUDENT", help="Credit the unidentified hand-in NAME to STUDENT."
+)
+@click.option(
+    "--misconceptions",
+    "shows_choices",
+    is_flag=True,
+    help="Also print and save a summary of the students' first answers.",
+)
 @click.option(
     "--marks", type=click.Path(path_type=Path), help="File for the class list with marks [default: LIST-marks.csv]."
 )
-@click.option("--column", default="", help="Heading of the column for the marks [default: the lesson's title].")
+@click.option("--column", default="", help="Name of the column for the marks [default: the lesson's title].")
 @click.option(
     "--points",
     type=click.FloatRange(0, 10**6, min_open=True),
-    help="The full mark [default: the maximum in the list, or 100].",
+    help="Maximum mark [default: the maximum in the list, or 100].",
 )
 @click.option(
     "--budget",
     "budgets",
     default=1,
     type=click.IntRange(min=1),
-    help="Multiple of the usual work for the parts of a run in which nothing happens.",
+    help="Multiply the computation limit for grading. Raise it for hand-ins with long idle periods.",
 )
 @encoding_option
 @force_option

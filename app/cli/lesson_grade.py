@@ -75,7 +75,7 @@ def grade_files(
                 for index in waiting:
                     [graded[index]] = _grade_all([submissions[index]], UNLIMITED)
     report = build_report(submissions, graded, class_list, assigned, decided)
-    asked = {problem.hand_in for problem in report.problems}
+    asked = {name for problem in report.problems for name in (problem.hand_in, problem.alias)}
     for hand_in in decided.matches.keys() - asked:
         note(f"--match has no effect on {hand_in}, since no hand-in of that name is in doubt")
     for text in (*(problem.text for problem in report.problems), *_iter_advice(report)):

@@ -26,7 +26,7 @@ def play(source: str, seed: int | None, settings: tuple[str, ...], present: bool
 @saves_option
 @ascii_option
 def watch() -> None:
-    """Show the run of another chainroom on this machine, with captions, for an audience.
+    """Mirror another chainroom that is running on this machine, with captions for an audience.
 
     Start it on the projector's terminal. The other program then shows your notes and what comes next.
     """

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 SECTIONS: dict[str, dict[str, tuple[str, ...]]] = {
     "Start": {
         "play": ("play", "Open the interface on a scenario or a saved run.", "scenario save"),
-        "tell": ("tell", "Tell a run in sentences, for listeners and logs.", "scenario save"),
+        "tell": ("tell", "Narrate a run as text, for screen readers and logs.", "scenario save"),
         "scenario": ("scenario", "List, show and check scenarios."),
         "saves": ("saves", "List, show, export, import and delete saved runs."),
         "wallet": ("wallet", "Create and use wallets."),
@@ -29,13 +29,13 @@ SECTIONS: dict[str, dict[str, tuple[str, ...]]] = {
         "lesson": ("lesson", "Take lessons; assign, grade and write them."),
         "serve": ("serve", "Serve a run over HTTP, or with --class to a class.", "scenario save"),
         "join": ("join", "Run a node in a class."),
-        "watch": ("play", "Show the run of another chainroom here, for an audience."),
+        "watch": ("play", "Mirror a running chainroom for an audience."),
     },
     "Experiment": {
         "run": ("run", "Run a scenario without the interface.", "scenario"),
         "analyse": ("analyse", "Print metrics of a scenario or a saved run.", "scenario save"),
         "lab": ("lab", "Run comparisons, attacks, futures and sweeps; make datasets."),
-        "replay": ("run", "Run a saved run again and check every digest.", "save"),
+        "replay": ("run", "Replay a saved run and check every digest.", "save"),
         "check": ("check", "Compare the simulation with theory and published values."),
         "bench": ("bench", "Measure the speed of this machine."),
     },

@@ -125,7 +125,7 @@ def _list_captions(document: "SaveDocument") -> "list[Bookmark]":
 @saves.command("export", short_help="Copy a saved run to a file.")
 @click.argument("name", shell_complete=offer("save"))
 @click.argument("target", type=click.Path(path_type=Path))
-@click.option("--with-keys", is_flag=True, help="For a class: include the students' keys, under a password.")
+@click.option("--with-keys", is_flag=True, help="For a class: include the students' keys, encrypted with a password.")
 @password_options
 @force_option
 @saves_option
@@ -133,8 +133,8 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
     """Copy the saved run NAME to TARGET, a file or a directory.
 
     The suffix selects the format: .cast for an asciinema recording, .html for a handout with a picture of every
-    bookmark, .png or .svg for a picture of the end, .csv for a table of blocks and transactions. Any other file is a
-    save. To continue a class on another computer, export it --with-keys.
+    bookmark, .png or .svg for a picture of the end, .csv for a table of blocks and transactions. Any other suffix
+    produces a save file. Use --with-keys to move a class to another computer.
     """
     if with_keys:
         target = _export_class(name, target, password, force)
@@ -221,16 +221,16 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
 @click.option(
     "--network",
     type=click.Choice(["here", "file"]),
-    help="If a class's network has changed both on this computer and in the file: whose coins and payments continue. "
+    help="Which copy's coins and payments to keep if a class has changed both on this computer and in the file. "
     "Students and answers are always merged. [default: here]",
 )
 @password_options
 @force_option
 @saves_option
 def import_save(source: Path, name: str | None, network: "Side | None", password: PasswordSource, force: bool) -> None:
-    """Copy the file SOURCE into your saved runs. A class with its keys needs the password of its export.
+    """Copy the file SOURCE into your saved runs. If it was exported with --with-keys, you need its password.
 
-    If the file's name is not valid for a save, it gets the nearest one that is free.
+    If the file name is not a valid save name, a similar unused name is chosen.
     """
     from app.base.storage.saves import CLASS_TABLE, open_save_file, read_save_file
     from app.cli.sources import note_if_last

@@ -16,7 +16,7 @@ def scenario() -> None:
 @scenario.command("list", short_help="List the included scenarios.")
 @json_option
 def list_scenarios(as_json: bool) -> None:
-    """List the included scenarios, beginning with a few to start from."""
+    """List the included scenarios, with the best starting points first."""
     from app.cli.sources import read_scenario
     from app.run.saves import starting
 
@@ -36,7 +36,7 @@ def list_scenarios(as_json: bool) -> None:
 @click.argument("scenario", shell_complete=offer("scenario"))
 @json_option
 def show_scenario(scenario: str, as_json: bool) -> None:
-    """Print SCENARIO as written, or with --json all keys, including defaults."""
+    """Print SCENARIO as written. With --json, print every key, including the defaults."""
     from app.base.storage.texts import read_text
     from app.cli.sources import SCENARIO_LIMIT_BYTES, find_scenario, read_scenario
     from chain.scenario import to_table

@@ -204,7 +204,7 @@ async def serve_until_signal(
     type=_read_proxy,
     multiple=True,
     metavar="ADDRESS",
-    help="IP address or network of a proxy whose forwarded headers count. May be repeated.",
+    help="IP address or network of a proxy whose forwarded headers are trusted. May be repeated.",
 )
 @click.option("--certificate", "ssl_certfile", type=FILE, metavar="FILE", help="Certificate for HTTPS; needs --key.")
 @click.option("--key", "ssl_keyfile", type=FILE, metavar="FILE", help="Key of the certificate.")
@@ -236,9 +236,9 @@ def serve(
     settings: Texts,
     **tls: str | None,
 ) -> None:
-    """Serve a run over HTTP. Without SCENARIO or SAVE, the last run continues, or with --class the last class.
+    """Serve a run over HTTP. Without SCENARIO or SAVE, resume the last run (with --class, the last class).
 
-    With --consensus or --nodes, the default scenario begins instead of the last run.
+    With --consensus or --nodes, start the default scenario instead of resuming.
     """
     if None in tls.values() and any(tls.values()):
         raise click.UsageError("--certificate and --key need each other")

@@ -29,18 +29,20 @@ PIPE_S = 0.5
 
 @cli.command("tell")
 @click.argument("source", metavar="SCENARIO|SAVE|MOMENT", default="classroom", shell_complete=offer("scenario save"))
-@click.option("--until", metavar="SPAN", help="Virtual time to tell, such as 30m or 2h [default: set by the scenario]")
+@click.option(
+    "--until", metavar="SPAN", help="Virtual time to narrate, such as 30m or 2h [default: set by the scenario]"
+)
 @seed_option
 @scenario_options
 @saves_option
 def narrate_run(source: str, until: str | None, seed: int | None, settings: tuple[str, ...]) -> None:
     """Describe what happens in a run, one sentence per line.
 
-    Meanwhile, type an action and press Enter: "pay 5 to Ana", "stop n03", "partition europe for 2m" or any other action
-    of a lesson. "30s stop n03" waits 30 seconds first. A file or pipe can provide the actions, too; each of its times
-    counts from the start.
+    While it runs, you can type an action and press Enter: "pay 5 to Ana", "stop n03", "partition europe for 2m" or any
+    other action of a lesson. "30s stop n03" waits 30 seconds first. You can also supply actions from a file or pipe, in
+    which case their times are measured from the start.
 
-    Enter alone pauses and continues, and Ctrl+C ends.
+    Press Enter on an empty line to pause or resume, and Ctrl+C to quit.
     """
     from app.base.formatting import format_clock
     from app.cli.sources import check_is_sound, read_source, reporting_failure, sets_chain_id

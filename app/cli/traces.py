@@ -22,7 +22,9 @@ MAX_STEPS: Final = 2_000
 def trace_options(command: Callable[..., Any]) -> Callable[..., Any]:
     """Add ``--trace`` and ``--since``."""
     trace = click.option(
-        "--trace", is_flag=True, help="Instead, print each call of a handler. Of a failure, only those that led to it."
+        "--trace",
+        is_flag=True,
+        help="Print each handler call instead. If the run fails, print only the calls that led to the failure.",
     )
     since = click.option("--since", metavar="SPAN", help="Print every call from this time on, such as 0s or 90s.")
     return trace(since(command))

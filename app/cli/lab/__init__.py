@@ -7,7 +7,7 @@ COMMANDS = {
     "attack": ("lab.attack", "Attack proof of work, and compare the outcome with theory."),
     "futures": ("lab.experiments", "Continue a run many times from one moment with different randomness.", "save"),
     "sweep": ("lab.experiments", "Run a scenario with many settings and seeds, and write a table.", "scenario"),
-    "dataset": ("lab.dataset", "Write what single nodes saw, with the true cause, as a table to learn from."),
+    "dataset": ("lab.dataset", "Write a training dataset of node observations, labelled by fault."),
 }
 
 

@@ -241,7 +241,7 @@ def _print_selfish_mining(
 @seed_option
 @json_option
 def trace_payments(spies: float, dandelion: bool, payments: int, seed: int | None, as_json: bool) -> None:
-    """Let some nodes guess that a payment comes from the node that sent it to them first."""
+    """Trace payments with spy nodes, which assume that the first node to relay a payment is its sender."""
     from chain.lab.deanonymization import measure_who_paid
 
     with show_progress("paying", payments) as advance:

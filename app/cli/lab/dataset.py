@@ -27,7 +27,7 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
     help="Protocol of the networks. May be repeated.",
 )
 @click.option("--runs", type=click.IntRange(1, 10**5), default=100, show_default=True, help="Runs of each protocol.")
-@click.option("--balanced", "is_balanced", is_flag=True, help="Make that many runs of each fault, by skipping seeds.")
+@click.option("--balanced", "is_balanced", is_flag=True, help="Skip seeds so that --runs applies to each fault.")
 @click.option(
     "--seed", type=click.IntRange(0, 10**15), default=0, metavar="N", help="Seed of the first run; the others follow."
 )
@@ -41,7 +41,7 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
     help="New file for the table, or - to print it.",
 )
 def write_dataset(protocols: tuple[str, ...], runs: int, is_balanced: bool, seed: int, table: Path) -> None:
-    """Run random networks with and without faults, and write what single nodes saw, with the true cause."""
+    """Run random networks with and without faults, and write node observations labelled with the true cause."""
     if str(table) != STANDARD_STREAM and table.exists():  # say so before the work, not after it
         raise ExistingFile("exists already; it was not overwritten", table)
     cases = []

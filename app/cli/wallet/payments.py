@@ -200,7 +200,7 @@ def send_coins(
     """Send AMOUNT coins to TO, at the end of a saved run.
 
     TO is an address, a payment link, or the name of an account, a contact or a person in the run. AMOUNT
-    may be max, which is whatever the fee leaves of the balance.
+    may be max, which sends the whole balance minus the fee.
 
     The run is replayed and verified, continues after the payment, and is saved again. If the node refuses the payment,
     nothing changes.

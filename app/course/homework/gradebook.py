@@ -39,6 +39,17 @@ class MarkColumn(NamedTuple):
     """By student; None for one who has no mark yet."""
     lessons: int = 0
     """If it counts completed lessons beside a mark: out of how many."""
+    is_mark: bool = True
+    """False if it only says how much of the lessons is complete."""
+
+    def describe(self, points: float) -> str:
+        """Return what its numbers mean if they are out of ``points``."""
+        if self.lessons:
+            return "the count so far"
+        if self.is_mark:
+            return "the marks"
+        share = "percentage" if points == DEFAULT_POINTS else "share"
+        return f"the {share} completed (including steps solved with “Show me”)"
 
 
 class MarkedList(NamedTuple):
@@ -151,8 +162,7 @@ def _fill_column(sheet: _Sheet, column: MarkColumn, index: int | None, points: f
     else:
         points = points or _find_points(sheet, index)
         where = f"The column “{sheet.titles[index]}” has"
-    content = "the count so far" if column.lessons else "the marks"
-    notes = [f"{where} {content}, out of {sheet.format_number(points)}{advice}"]
+    notes = [f"{where} {column.describe(points)}, out of {sheet.format_number(points)}{advice}"]
     replaced = []
     for student, percent in _list_marks(sheet, column).items():
         row = sheet.rows[student]

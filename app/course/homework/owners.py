@@ -7,6 +7,7 @@ platform's word for who that is, and no doubt about the author.
 from collections import Counter
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from itertools import count
+from string import ascii_uppercase
 from typing import NamedTuple
 
 from app.course.homework.grading import HomeworkGrade
@@ -50,13 +51,23 @@ class _Labels:
     def __init__(self, taken: Sequence[str]) -> None:
         self._taken = set(taken)
         self._given: dict[Hashable, str] = {}
+        self._names: dict[str, str] = {}
+        """By label."""
 
     def give(self, key: Hashable, name: str) -> str:
         if key not in self._given:
             labels = (f"{name} [{number}]" if number > 1 else name for number in count(1))
             self._given[key] = next(label for label in labels if label not in self._taken)
             self._taken.add(self._given[key])
+            self._names[self._given[key]] = name
         return self._given[key]
+
+    def replace_number(self, label: str) -> str:
+        """Return a hand-in's label with a letter for its number, since “Alex Kim [2]” suggests “Alex Kim 2”."""
+        name = self._names[label]
+        labels = [other for other, own in self._names.items() if own == name]
+        repeats, letter = divmod(labels.index(label), len(ascii_uppercase))
+        return name if label == name else f"{name} [file {ascii_uppercase[letter] * (repeats + 1)}]"
 
 
 def find_owners(
@@ -127,13 +138,16 @@ class _Judge:
         if is_shared:
             self._copies[key, folder, grade.lesson] += 1
             key = key, folder, self._copies[key, folder, grade.lesson]
-        name = self._labels.give(key, grade.author.name)
-        student = self._matches.get(name, likely.label if likely else "")
-        if name in self._matches:
-            text = f"The work done as {name} counts for {student or 'nobody'}, as you have chosen"
-        else:
+        alias = self._labels.give(key, grade.author.name)
+        name = self._labels.replace_number(alias)
+        student = self._matches.get(name, self._matches.get(alias))
+        if student is None:
+            student = likely.label if likely else ""
             text = _write_question(name, file, found, likely)
-        return Owned(grade._replace(student=student or name), Problem(text, hand_in=name, student=student))
+        else:
+            upload = f", in {_name_upload(file)}," if is_shared and not sender else ""
+            text = f"The work done as {name}{upload} counts for {student or 'nobody'}, as you have chosen"
+        return Owned(grade._replace(student=student or name), Problem(text, hand_in=name, student=student, alias=alias))
 
 
 def _may_be_called(sender: Member, name: str, found: Sequence[Member]) -> bool:

@@ -17,6 +17,8 @@ class Problem(NamedTuple):
     """For whom that counts at present; empty for nobody in the list."""
     code: str = ""
     """A code that the teacher can count instead."""
+    alias: str = ""
+    """The numbered form of ``hand_in``, such as “Alex Kim [2]”, which existing scripts pass to ``--match``."""
 
 
 def name_work(grades: Iterable[HomeworkGrade]) -> str:

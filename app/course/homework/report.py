@@ -200,9 +200,10 @@ def _iter_lesson_columns(grades: Sequence[HomeworkGrade]) -> Iterator[MarkColumn
     titles = {grade.lesson: grade.title for grade in reversed(grades)}
     known = list_titles() if grades else []
     for lesson in dict.fromkeys(grade.lesson for grade in grades):
-        own = (grade for grade in grades if grade.lesson == lesson)
+        own = [grade for grade in grades if grade.lesson == lesson]
         others = (heading.title for heading in known if heading.name == lesson)
-        yield MarkColumn((titles[lesson], lesson, *others), {grade.student: grade.percent for grade in own})
+        percents = {grade.student: grade.percent for grade in own}
+        yield MarkColumn((titles[lesson], lesson, *others), percents, is_mark=any(grade.is_mark for grade in own))
 
 
 def _iter_set_columns(totals: Sequence[Total]) -> Iterator[MarkColumn]:
@@ -217,7 +218,8 @@ def _iter_set_columns(totals: Sequence[Total]) -> Iterator[MarkColumn]:
             percents = {student: 100 * count / len(lessons.lessons) for student, count in counts.items()}
             yield MarkColumn((f"Lessons completed in {write_title(lessons)}",), percents, len(lessons.lessons))
             headings = (write_title(exams), *headings)
-        yield MarkColumn(headings, {total.grade.student: total.mark for total in own})
+        is_mark = any(total.grade.is_mark for total in own)
+        yield MarkColumn(headings, {total.grade.student: total.mark for total in own}, is_mark=is_mark)
 
 
 def _has_two_numbers(lesson_set: LessonSet) -> bool:

@@ -37,6 +37,7 @@ function Namesakes(sentence) {
   return [
     h("p", { class: "caution", role: "alert" }, sentence),
     h("p", null, "Add their IDs, email addresses or middle names to your list. Or number them, and keep their order."),
+    h("p", null, "If you number them, send each of them their own link. The link for the class can't tell them apart."),
     Row(Button("Number them", () => chooseAtDesk({ isNumbered: true }))),
   ];
 }

@@ -167,11 +167,16 @@ def test_a_link_keeps_its_mark_after_a_spreadsheet_has_formatted_the_ids(heading
     assert read_marks() == {form.format(2): "1"}
 
 
-def test_namesakes_who_type_the_same_are_asked_about_apart() -> None:
+@pytest.mark.parametrize("second", ["Anna Schmidt [file B]", "Anna Schmidt [2]"])
+def test_namesakes_who_type_the_same_are_asked_about_apart(second: str) -> None:
     link = enter("Anna Schmidt")
     files = {"a.zip": sit(link), "b.zip": sit(link, right=(), wrong=(FIRST,))}
-    matches = ("--match", "Anna Schmidt=1002", "--match", "Anna Schmidt [2]=1001")
-    assert "twice" not in grade(files, write_list(ROWS), *matches).output
+    matches = ("--match", "Anna Schmidt=1002", "--match", f"{second}=1001")
+    output = grade(files, write_list(ROWS), *matches).output
+    assert "twice" not in output
+    assert "no effect" not in output
+    assert "Anna Schmidt [file B], in “b.zip”, counts for" in output
+    assert "has the marks" in output
     assert read_marks() == {"1001": "0", "1002": "1"}
 
 
