@@ -49,7 +49,11 @@ function Entry(/** @type {string} */ name, /** @type {boolean} */ hasBegun) {
       "Your full name, or your student ID",
       h("input", { id: "who-name", value: name, required: true, maxlength: MAX_LETTERS, oninput, ...typing }),
     ),
-    h("p", { class: "weak" }, "Write it as your teacher has it. If a classmate has the same name, add your ID or ask for your own link."),
+    h(
+      "p",
+      { class: "weak" },
+      "Write it as your teacher has it. If a classmate has the same name, add your ID or ask for your own link.",
+    ),
     hasBegun && h("p", null, "If you have begun under another name, keep it. Starting again counts as a second try."),
     h("div", { class: "row" }, h("button", { type: "submit", class: "main" }, "Next")),
   );
