@@ -265,10 +265,11 @@ def test_glossary_terms_are_unique() -> None:
 # Pictures -------------------------------------------------------------------------------------------------------------
 
 
-def test_every_picture_is_used_and_has_the_same_width() -> None:
+def test_every_picture_is_used_and_every_svg_has_the_same_width() -> None:
     used = {name for page in NAMES for name in re.findall(r"screenshots/([\w.-]+)\)", read(page))}
     assert used == {path.name for path in (ROOT / "docs" / "screenshots").iterdir()}
-    widths = {re.search(r'viewBox="0 0 (\d+)', read(f"docs/screenshots/{name}"))[1] for name in used}
+    drawings = [read(f"docs/screenshots/{name}") for name in used if name.endswith(".svg")]
+    widths = {re.search(r'viewBox="0 0 (\d+)', drawing)[1] for drawing in drawings}
     assert len(widths) == 1
 
 
