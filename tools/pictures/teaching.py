@@ -20,6 +20,8 @@ from tests.app.course.homework.homework_files import pack, play_homework
 from tests.browser.host import serve_folder
 from tests.conftest import CHROMIUM, PATIENCE_MS, QUIET
 
+WIDTH: Final = 1100
+HEIGHT: Final = 760
 STUDENTS: Final = ("Ana Ruiz", "Ben Okafor", "Kim Lee")
 LESSON: Final = "merkle"
 EXAM: Final = "exam-consensus"
@@ -33,7 +35,7 @@ async def _open_page() -> AsyncIterator[Page]:
     async with async_playwright() as playwright:
         browser = await playwright.chromium.launch(executable_path=chromium, args=QUIET)
         page = await browser.new_page(
-            viewport={"width": 1100, "height": 800}, color_scheme="dark", reduced_motion="reduce"
+            viewport={"width": WIDTH, "height": HEIGHT}, color_scheme="dark", reduced_motion="reduce"
         )
         page.set_default_timeout(PATIENCE_MS)
         yield page
@@ -79,7 +81,7 @@ async def take_teacher() -> bytes:
             joining = {"code": code, "name": name, "device": f"phone of {name}"}
             await page.request.post(urljoin(link, "/api/v1/join"), data=joining, fail_on_status_code=True)
         await page.get_by_text(STUDENTS[-1]).first.wait_for(state="attached")
-        return await page.screenshot(full_page=True)
+        return await page.screenshot()
 
 
 def _do_homework(link: str, mistakes: int) -> bytes:
@@ -99,8 +101,10 @@ async def take_desk(site: Path) -> bytes:
             await page.get_by_role("button", name="Make the links").click()
             link = await page.locator("#class-link code").inner_text()
             files = {f"{name}.zip": _do_homework(f"{link}&student={name}", count) for name, count in MISTAKES.items()}
-            await page.locator("#desk-files input[type=file]").first.set_input_files(
+            await page.locator("#desk-hand-ins").set_input_files(
                 {"name": "homework.zip", "mimeType": "application/zip", "buffer": pack(files)}
             )
             await page.get_by_text(f"{len(MISTAKES)} of {len(STUDENTS)} students marked").first.wait_for()
-            return await page.screenshot(full_page=True)
+            choices = page.locator("#desk-choices")  # the long section below the five steps
+            height = await choices.evaluate("section => section.getBoundingClientRect().top + scrollY")
+            return await page.screenshot(full_page=True, clip={"x": 0, "y": 0, "width": WIDTH, "height": height})

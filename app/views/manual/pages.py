@@ -7,7 +7,18 @@ from typing import Final, NamedTuple
 
 from app.base.storage.paths import get_shipped_manual
 
-FIRST: Final = ("first-steps", "concepts", "keys", "wallet", "saves", "explorer", "faults", "attacks", "experiments", "analytics")
+FIRST: Final = (
+    "first-steps",
+    "concepts",
+    "keys",
+    "wallet",
+    "saves",
+    "explorer",
+    "faults",
+    "attacks",
+    "experiments",
+    "analytics",
+)
 """The pages that the contents begin with."""
 FOR_DEVELOPERS: Final = ("design", "library", "lessons", "contracts/machine")
 GROUPS: Final = ("using chainroom", "protocols", "contracts", "more", "for developers")
