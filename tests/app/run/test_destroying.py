@@ -8,7 +8,7 @@ import pytest
 from app.base.models import ExperimentResult
 from app.base.storage.errors import ExistingFile
 from app.base.storage.saves import LAST, Saves
-from app.run.destroying import Remains, Request, WouldLoseWork, remove_save, replace_save, write_file
+from app.run.destroying import Remains, Request, WouldLoseWork, remove_journal, remove_save, replace_save, write_file
 from app.run.saves.journal import Journal
 from app.run.saves.last_run import build_document, continue_run, keep_run, open_source, save_killed
 from app.run.saves.run_rows import RunRows
@@ -320,3 +320,25 @@ def test_a_backup_that_is_left_over_only_takes_its_name(saves):
     leave(saves, begin(3))
     assert len(list_names(saves)) == 2
     assert {path: path.read_bytes() for path in backups} == backups
+
+
+def test_a_journal_stays_until_a_save_has_its_caption(saves):
+    session = begin()
+    saves.write("plain", build_document(session))
+    session.bookmark("mine", SECOND)
+    captioned = build_document(session)
+    journal = saves.directory / "killed.journal"
+    journal.touch()
+    remove_journal(journal, captioned)
+    assert journal.exists()
+    saves.write("captioned", captioned)
+    remove_journal(journal, captioned)
+    assert not journal.exists()
+
+
+def test_a_run_has_gone_on_from_its_save_after_an_action_at_the_same_moment(saves):
+    session = begin()
+    save_session(saves, session, "Monday")
+    assert [row.has_gone_on for row in RunRows(saves, build_document(session), "").rows] == [False]
+    session.submit(MineBlock(1))
+    assert [row.has_gone_on for row in RunRows(saves, build_document(session), "").rows] == [True]

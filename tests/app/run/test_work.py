@@ -1,11 +1,12 @@
 """A run contains another one only if that is certain."""
 
 import pytest
+from msgspec.structs import replace
 
 from app.run.classes.links import join_class
 from app.run.saves.last_run import build_document
-from app.run.tag import TAG
-from app.run.work import contains, continues, name_part
+from app.run.tag import TAG, put_tag
+from app.run.work import contains, continues, name_bookmarks, name_part
 from tests.helpers.class_records import build_record, build_run
 
 
@@ -46,3 +47,13 @@ def test_belonging_to_a_class_is_work_that_a_copy_without_the_tag_lacks():
     tagged = build_document(session)
     untagged = tagged | {"highlights": [highlight for highlight in tagged["highlights"] if highlight["kind"] != TAG]}
     assert (contains(tagged, untagged), contains(untagged, tagged)) == (True, False)
+
+
+def test_a_bookmark_that_one_future_has_removed_is_still_work_in_another():
+    session = build_run("Ana")
+    plain = build_document(session)
+    session.bookmark("mine", 0)
+    marked = build_document(session)
+    dropped = tuple(name_bookmarks(session.bookmarks))
+    assert contains(put_tag(plain, replace(session.tag, dropped=dropped)), marked)
+    assert not contains(put_tag(plain, replace(session.tag.copy(), dropped=dropped)), marked)

@@ -83,3 +83,38 @@ async def test_the_projector_does_not_say_that_steps_are_done_which_nobody_has_d
         await room.do("POST", "/class/lesson/step")
     words = (await room.do("GET", "/class/screen"))["lesson_words"]
     assert (words["happened"], words["task"]) == ("0 of 3 have done all steps.", "The others can still catch up.")
+
+
+async def read_report_page(room: Class) -> str:
+    return (await room.send("GET", "/class/report.html")).text
+
+
+async def test_a_tie_is_no_majority(room):
+    await ask(room, "Tied?", 0, 1)
+    await ask(room, "Won by one vote?", 0, 1, 0)
+    assert "The majority was right on 1 of 2 questions." in await read_report_page(room)
+
+
+async def test_the_hands_of_the_latest_round_decide_the_majority(room):
+    await ask(room, "Asked twice?")
+    await room.do("PUT", "/class/questions/1/hands", answer=1, count=9)
+    await ask(room, "Asked twice?")
+    await room.do("PUT", "/class/questions/2/hands", answer=0, count=7)
+    assert "The majority was right on 1 of 1 question." in await read_report_page(room)
+
+
+async def test_the_report_compares_a_round_only_with_an_earlier_one(room):
+    await ask(room, "Asked twice?", 1, 1, 0)
+    await ask(room, "Asked twice?", 0, 0, 0)
+    sections = (await read_report_page(room)).split("<section>")[1:]
+    assert ["Before" in section for section in sections] == [False, True]
+
+
+async def test_a_question_without_a_right_answer_stays_anonymous_when_repeated(room):
+    await room.do("PUT", "/class/question", ask="Do you own coins?", answers=["Several", "None"])
+    await room.do("POST", "/class/question/answer", right=-1)
+    await room.do("POST", "/class/questions/1/again")
+    await room.do("POST", "/class/me/vote", room.students[0], answer=0)
+    report = (await room.send("GET", "/class/report.csv")).text
+    assert "Do you own coins?" in report
+    assert "Several" not in report

@@ -103,6 +103,10 @@ TERMS = {
         ("join Ana; carry; switch; ask keys; carry"),
         {"Ana": 0},
     ),
+    "confirming keeps a ballot on the open step": (
+        f"{BOTH_RIGHT}; remove Ana; join Ana laptop; {TO_STEP}; vote Ana 0; confirm Ana; solve",
+        {"Ana": 2, "Ben": 1},
+    ),
     "a ban leaves a freed name free": (
         ("join Ana; rename Ana Eva; ban Eva; join Ana tablet"),
         {"Ana": 0},
@@ -133,3 +137,11 @@ async def test_a_random_term_agrees_with_the_sheet(term, seed):
     await term.play("join Ana; join Ben; join Cem tablet")
     for _ in range(MOVES):
         await term.play(choose_move(term, random))
+
+
+@pytest.mark.parametrize("removal", ["remove Ana", "ban Ana; lift_ban Ana"])
+async def test_a_revoked_personal_code_stays_invalid_after_the_student_returns(term, removal):
+    await term.play("join Ana")
+    code = await term.home.do("Ana", "GET", "/class/me/code")
+    await term.play(f"{removal}; join Ana")
+    await term.home.refuse("", "POST", "/join", code=code, name="Ana", device="laptop")

@@ -3,8 +3,9 @@
 import pytest
 from msgspec.structs import replace
 
+from app.run.classes.edit_clock import EditClock
 from app.run.classes.merging import is_later, merge
-from app.run.classes.record import ClassRecord
+from app.run.classes.record import ClassRecord, read_step_vote
 from app.run.classes.rounds import Answer, Round
 from app.run.classes.students import Removal, Student
 from tests.helpers.class_records import build_record
@@ -119,3 +120,17 @@ def test_a_merged_copy_replaces_the_network_only_if_no_payments_stay_behind(key,
     school = ClassRecord(network="school", sittings={key: 1})
     home = merge(ClassRecord(network="home", sittings={"home": 1}), school)
     assert (home.network, merge(school, home).network) == ("home", network)
+
+
+def test_the_leading_copy_decides_between_two_ballots_of_one_student():
+    def build_copy(ballot):
+        return {"students": (ANA,), "parts": {"lesson": {"vote": {"id": "v", "ballots": {"a": [ballot]}}}}}
+
+    merged = merge_both_ways(build_copy("4"), build_copy("6"))
+    assert [read_step_vote(record).ballots for record in merged] == [{"a": ["4"]}, {"a": ["6"]}]
+
+
+def test_an_edit_after_an_import_is_later_than_those_from_a_fast_clock():
+    future_ms = 10**14
+    for merged in merge_both_ways({"edited_ms": 5}, {"edited_ms": future_ms}):
+        assert EditClock(merged.edited_ms).tick() > future_ms

@@ -4,10 +4,12 @@ import pytest
 
 from app.base.storage.saves import LAST, Saves
 from app.run.classes.links import join_class
-from app.run.classes.migration import find_class_of, is_unknown, migrate
+from app.run.classes.merging import is_later
+from app.run.classes.migration import find_class_of, is_unknown, migrate, read_carried
 from app.run.classes.poll_voters import PollVoters
 from app.run.classes.record import get_path, read_records, write_record
 from app.run.saves.last_run import build_document
+from app.run.saves.transfer import import_record, import_save
 from app.run.tag import CLASS_ID, read_tag
 from chain.simulation.commands import LeaveNode, TakeNode
 from tests.helpers.class_records import (
@@ -207,3 +209,22 @@ def test_a_full_disk_only_puts_the_migration_off(saves, notices, monkeypatch):
         assert (len(migrate(saves, pytest.fail)), read_records(saves)) == (1, [])
     assert f"The class in {path} can't get its own file" in notices[0]
     assert len(migrate(saves, pytest.fail)) == 1
+
+
+def test_a_forced_import_keeps_the_class_of_the_save_that_it_replaces(saves, tmp_path):
+    saves.write("Monday", build_noted(build_run("Ana"), question=build_question(votes={0: 1})))
+    source = Saves(tmp_path / "elsewhere").write("other", build_document(build_run(seed=2)))
+    import_save(saves, source, "Monday", overwrite=True)
+    assert [name_votes(record, *record.rounds) for record in migrate(saves, pytest.fail)] == [{"Ana": 1}]
+
+
+@pytest.mark.parametrize("network", ["here", "file"])
+def test_choosing_a_network_makes_the_class_later_than_both_copies(saves, network):
+    here = build_record("Ana", network="here", sittings={"school": 2})
+    write_record(saves, here)
+    document = build_noted(build_run("Ana"), network="file", sittings={"home": 3})
+    saves.write("imported", document)
+    record = import_record(saves, document, network).record
+    assert record.network == network
+    assert is_later(record, here)
+    assert is_later(record, read_carried(document))

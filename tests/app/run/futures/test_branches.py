@@ -9,8 +9,9 @@ from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
 from app.terminal.widgets.network_map import NetworkMap
 from chain.scenario import apply_settings, build
-from chain.simulation.commands import CutNode, Heal, MineBlock, StopNode
-from chain.units import SECOND
+from chain.simulation.commands import CutNode, Heal, MineBlock, RequestCoins, StopNode
+from chain.units import COIN, SECOND
+from tests.helpers.payer import PAYEE, Payer
 from tests.helpers.quiet_pilot import in_menu
 
 VIEWS = ("network",)
@@ -100,3 +101,16 @@ def test_a_branch_that_nodes_follow_is_not_counted_as_stale():
     for run in (split, healed):
         run.run_until("20s")
     assert ("stale blocks", "0", "1") in compare((Session(split), Session(healed)))
+
+
+def test_a_payment_in_both_futures_does_not_put_its_recipient_first():
+    one = Payer()
+    one.send()
+    other = one.copy()
+    other.simulation.submit(RequestCoins(0, PAYEE, 7 * COIN))
+    for payer in (one, other):
+        payer.run(20)
+    futures = Session(one.simulation), Session(other.simulation)
+    rows = compare_balances(futures, Holders(one.world, {one.address: "Me", PAYEE: "Bakery"}), [one.address])
+    assert [row[0] for row in rows.leading] == ["Me (you)"]
+    assert "Bakery" in [row[0] for row in rows.rest]

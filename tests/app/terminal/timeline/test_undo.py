@@ -3,7 +3,7 @@
 import pytest
 
 from app.base.entities import Entity
-from app.run.futures.undoing import find_undoing, list_left_behind
+from app.run.futures.undoing import find_latest_signed, find_undoing, list_left_behind
 from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.session import Session
 from app.terminal.menu import build_palette
@@ -243,3 +243,22 @@ async def test_a_page_forgets_what_it_has_read_while_a_branch_was_being_computed
         await player.press("B")
         await player.until(lambda: player.session is not first and player.session.catch_up_us is None)
         await player.until(lambda: page.journey is not None, "the payment")
+
+
+def test_in_the_past_the_latest_payment_is_the_last_one_up_to_the_cursor():
+    payer = Payer()
+    first = payer.send()
+    signed_us = payer.simulation.now_us
+    payer.run(2)
+    payer.send()
+    session = Session(payer.simulation)
+    session.seek(signed_us)
+    assert find_latest_signed(session, frozenset([payer.address])) == first
+
+
+async def test_asks_first_if_only_a_scheduled_payment_would_stay_behind(home):
+    async with play_with_coins(home) as player:
+        await pay(player, "Omar", "5")
+        player.app.payments.schedule(player.app.wallets.account, (Transfer(bytes(20), COIN),), "slow", "in 30m")
+        await player.press(*in_menu("undo"))
+        await player.see("Undo this payment?", "• 1 scheduled payment")

@@ -186,3 +186,8 @@ def test_a_pasted_heading_keeps_its_own_delimiter_above_typed_rows(heading: str,
 def test_padding_does_not_hide_the_title_of_the_amounts() -> None:
     text = "Name;" + "How".ljust(100) + "'much\nBakery;5"
     assert read(text).payments == (Transfer(NAMES["Bakery"], 5 * COIN, ""),)
+
+
+def test_the_warning_names_the_second_of_two_lines_with_a_doubtful_comma() -> None:
+    [warning] = read("Omar,2,50 rent\nInes,5,rent\nInes,1,5 kg").warnings
+    assert warning.endswith("Also check line 3.")

@@ -422,3 +422,29 @@ def test_an_account_that_has_only_tokens_is_used(maya: Payments) -> None:
         maya.submit(maya.sign(maya.prepare(account, action, gas_limit=700_000)))
         mine(maya.session)
     assert is_used(maya.world, holder)
+
+
+def test_lists_a_payment_scheduled_from_a_shared_account_of_another_wallet(maya: Payments) -> None:
+    wallets = maya.wallets
+    keys = [wallets.accounts[0].public_key, wallets.add_account("Spare").public_key]
+    shared = wallets.add_policy(build_policy(1, keys), "Shared")
+    entry = maya.schedule(shared, (PLAIN,), "slow", "in 30s")
+    wallets.create(Secret(WORDS["Omar"]), PASSWORD, name="Club")
+    assert maya.get_scheduled_elsewhere() == [(entry, "Wallet")]
+
+
+def test_only_the_sender_of_a_pending_token_payment_has_its_fee(maya: Payments) -> None:
+    account = maya.wallets.account
+    token = load_artifact("token")
+    holder = Address(bytes(range(20)))
+    deploy = build_create(token, ("Gold", "GLD", 2, 1000))
+    give = build_call(compute_create_address(account.address, 0), token.abi.get_function("transfer"), (holder, 7), 0)
+    maya.submit(maya.sign(maya.prepare(account, deploy, gas_limit=700_000)))
+    run(maya.session, 5)
+    mine(maya.session)
+    maya.submit(maya.sign(maya.prepare(account, give, gas_limit=100_000)))
+    run(maya.session, 5)
+    [received] = maya.compute_account(holder).list_payments()
+    [sent] = (payment for payment in compute_view(maya).list_payments() if payment.id == received.id)
+    assert sent.fee > 0
+    assert received.fee == 0
