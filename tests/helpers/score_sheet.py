@@ -192,6 +192,7 @@ class ScoreSheet:
 
     def unite(self, student: Student, earlier: Student) -> None:
         self.note()
+        earlier.ended_sanctions |= earlier.sanctions
         self.united[earlier.key] = student.key
         self._move_united_answers()
 
@@ -310,6 +311,8 @@ class ScoreSheet:
         for time, vote in file.rounds.items():
             self.rounds.setdefault(time, vote).merge(vote)
         self.united |= file.united
+        for earlier, key in self.united.items():
+            self.students[key].sanctions |= self.students[earlier].sanctions - self.students[earlier].ended_sanctions
         self._move_united_answers()
         for student in self.list_students("seated"):
             has_namesake = len(self.list_students("seated", name=student.name)) > 1

@@ -177,7 +177,7 @@ def _resolve_replacements(students: dict[str, Student]) -> None:
             last = students[last.same_as]
             visited.add(last.id)
         students[student.id] = replace(student, same_as=last.id)
-        students[last.id] = replace(last, same_as="")
+        students[last.id] = replace(last, same_as="", removals=take_maxima(last.removals, student.removals))
 
 
 def _assign_nodes(students: Iterable[Student]) -> dict[str, int]:

@@ -75,8 +75,9 @@ def _score(rounds: Sequence[Round]) -> ScoredQuestion:
     for asked in rounds:
         for student, choice in asked.list_votes().items():
             marks.setdefault(student, Mark(asked.id, choice == asked.right))
-    totals = Counter(mark.is_right for mark in marks.values())
     first = rounds[0]
+    has_hands = any(first.hands.values())  # they may be those of students who used a phone in another round
+    totals = Counter(mark.is_right for mark in marks.values() if mark.round_id == first.id or not has_hands)
     for choice, count in (*first.hands.items(), *first.unnamed.items()):
         totals[choice == first.right] += count
     return ScoredQuestion(first.ask, bool(first.step), marks, right=totals[True], wrong=totals[False])

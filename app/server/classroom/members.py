@@ -26,7 +26,7 @@ from app.server.classroom.controls import Controls
 from app.server.classroom.keys import ClassKeys
 from app.server.classroom.lessons import has_staged_blocks
 from app.server.classroom.names import are_confusable, check_name, check_scripts, tidy_name
-from app.server.classroom.naming import WaitingRoom, generate_name
+from app.server.classroom.naming import WaitingRoom, generate_name, is_generated
 from app.server.classroom.roster import Roster
 from app.server.host import SessionHost
 from app.server.join_codes import UNKNOWN_MACHINE, JoinCodes, Machine
@@ -155,7 +155,7 @@ class Members:
 
     def _find_by_device(self, name: str, device: str) -> Student | None:
         """Return the student who last joined with this name on this device."""
-        users = [one for one in self._roster.select("present", "left", "removed") if device and one.device == device]
+        users = self._list_users(device)
         if named := [student for student in users if are_confusable(name, student.name)]:
             # Look-alikes that an earlier release has let in may share a device, so the exact name comes first.
             return max(named, key=lambda student: (student.is_enrolled, student.name == name, student.seated_ms))
@@ -163,10 +163,20 @@ class Members:
             return None
         return next((student for student in users if student.node is not None), None)  # the response was lost
 
+    def _list_users(self, device: str) -> list[Student]:
+        """Return the students whom a device can bring back."""
+        removed = (student for student in self._roster.select("removed") if self._fits_naming(student.name))
+        return [one for one in (*self._roster.select("present", "left"), *removed) if device and one.device == device]
+
+    def _fits_naming(self, name: str) -> bool:
+        """The teacher may have removed a student because of the name, and changed the naming to keep it out."""
+        if self._controls.naming == "generated":
+            return is_generated(name)
+        return self._controls.naming != "listed" or name in self._controls.class_list
+
     def list_returning(self, device: str) -> list[str]:
         """Return the names under which absent students can return on a device."""
-        device = self._identify(device)
-        absent = [student for student in self._roster.select("left", "removed") if device and student.device == device]
+        absent = [student for student in self._list_users(self._identify(device)) if student.node is None]
         return sorted({student.name for student in absent if student.is_enrolled or not self._find_rival(student.name)})
 
     def offer_names(self, code: str, machine: Machine) -> list[str]:
@@ -352,15 +362,17 @@ class Members:
             self._roster.rename(student, name)
         await self.host.store()
 
-    def unseat(self, node: int, removal: Removal | None) -> Student:
-        """Take a student off a node, which keeps running. The host must have settled. Raises CommandRefused."""
-        student = self._roster.get(node)
-        self.host.session.submit(LeaveNode(node))
+    def unseat(self, student: Student, removal: Removal | None) -> None:
+        """Take a student out of the class. Their node keeps running. The host must have settled."""
+        if student.node is not None:
+            self._free_node(student.node)
         self._roster.unseat(student, removal)
         departures = self._controls.departures
         departures[student.ticket_name] = departures.get(student.ticket_name, 0) + 1
         if removal is not None:
             self.codes.withdraw(student.code_name)
+
+    def _free_node(self, node: int) -> None:
+        self.host.session.submit(LeaveNode(node))
         if isinstance(self.host.world.consensus.agents.get(NodeId(node)), Selfish):  # its next owner hasn't chosen this
             self.host.session.submit(TurnByzantine(node, "honest"))
-        return student

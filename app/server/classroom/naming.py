@@ -37,6 +37,12 @@ def generate_name(taken: Collection[str]) -> str:
     raise CommandRefused("command/name", "No names are left. Tell your teacher.")
 
 
+def is_generated(name: str) -> bool:
+    """Return whether ``generate_name`` could have made a name."""
+    adjective, _, animal = name.partition(" ")
+    return adjective in ADJECTIVES and animal in ANIMALS
+
+
 def fit_names(students: Collection[str], rules_version: int) -> tuple[list[str], list[str]]:
     """Return a name that can join for each student of a class list, and notes on the changes. Raises Refusal."""
     if len(students) > MAX_LISTED:

@@ -217,16 +217,27 @@ class Classroom:
     async def unseat(self, node: int, removal: Removal | None = None) -> None:
         """Let a student leave, or remove or ban them. Their answers to closed rounds stay. Raises CommandRefused."""
         await self.host.settle()
-        student = self.members.unseat(node, removal)
-        if removal is not None:
-            self.questions.drop_open_vote(student.id)
-            self.lessons.notes.drop_ballots(student.id)
+        self._take_out(self.roster.get(node), removal)
         self.mining.forget(node)
         for known in (self.seen_s, self.refused):
             known.pop(node, None)
         if self.shown == node:
             self.shown = None
         await self.host.store()
+
+    async def remove_absent(self, student_id: str) -> None:
+        """Remove a student who has left, and so has no node. Raises CommandRefused."""
+        student = next((student for student in self.roster.select("left") if student.id == student_id), None)
+        if student is None:
+            raise CommandRefused("command/name", "This student has returned, or has already been removed.")
+        self._take_out(student, Removal.MAY_RETURN)
+        await self.host.store(has_run=False)
+
+    def _take_out(self, student: Student, removal: Removal | None) -> None:
+        self.members.unseat(student, removal)
+        if removal is not None:
+            self.questions.drop_open_vote(student.id)
+            self.lessons.notes.drop_ballots(student.id)
 
     def list_earlier(self) -> dict[str, list[Student]]:
         """Return, by the id of each student who is present, the absent ones of the same name who have answers."""

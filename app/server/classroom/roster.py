@@ -82,7 +82,7 @@ class Roster:
 
     def link(self, earlier: Student, present_id: str) -> None:
         """Record that two students are the same person."""
-        self._put(earlier, same_as=present_id)
+        self._put(earlier, same_as=present_id, removals=earlier.advance_removals(Removal.RETURNED))
 
     def _put(self, student: Student, **changes: Any) -> None:
         self._students[student.id] = replace(student, **changes)

@@ -58,6 +58,7 @@ class ControlsModel(BaseModel):
     code: str
     banned: list[str]
     left: dict[str, str] = Field(description="The personal codes of those who have left by themselves, by name.")
+    absent: dict[str, str] = Field(description="The names of the same students, by id.")
 
 
 class SlipModel(BaseModel):
@@ -83,6 +84,7 @@ def _describe(room: Classroom) -> ControlsModel:
         code=room.codes.compute(),
         banned=[student.name for student in room.roster.select("banned")],
         left={student.name: room.codes.compute(student.code_name) for student in room.roster.select("left")},
+        absent={student.id: student.name for student in room.roster.select("left")},
     )
 
 
@@ -176,6 +178,13 @@ async def change_code(room: Room) -> ControlsModel:
 async def ban(room: Room, node: Annotated[int, Path(ge=0)]) -> ControlsModel:
     """Remove a participant, and keep their device and name from joining again."""
     await room.unseat(node, Removal.BANNED)
+    return _describe(room)
+
+
+@controls.delete("/absent/{student}", dependencies=is_teacher)
+async def remove_absent(room: Room, student: str) -> ControlsModel:
+    """Remove one of the `absent` students, which takes them off the podium and frees their name."""
+    await room.remove_absent(student)
     return _describe(room)
 
 

@@ -171,3 +171,13 @@ async def test_renaming_frees_a_name_that_was_picked_by_mistake(room: SmallClass
     await room.do("teacher", "DELETE", "/class/lesson")
     assert (await room.do("Lea", "POST", "/class/me/payments", to="Leo", amount="1"))["address"] == leos_address
     assert (await room.do("Leo", "POST", "/class/me/payments", to="Lea", amount="1"))["address"] != leos_address
+
+
+async def test_a_removed_name_stays_out_once_names_are_listed_or_generated(room: SmallClass) -> None:
+    await room.join("Stinky")
+    await room.do("teacher", "DELETE", f"/class/participants/{room.nodes['Stinky']}")
+    await room.do("teacher", "PATCH", "/class/controls", naming="listed")
+    assert "class list" in await refuse_join(room, "Stinky", device="phone of Stinky")
+    await room.do("teacher", "PATCH", "/class/controls", naming="generated")
+    await room.join("Stinky")
+    assert (await room.do("Stinky", "GET", "/class/me"))["name"] != "Stinky"

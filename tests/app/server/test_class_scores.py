@@ -118,3 +118,21 @@ async def test_a_question_without_a_right_answer_stays_anonymous_when_repeated(r
     report = (await room.send("GET", "/class/report.csv")).text
     assert "Do you own coins?" in report
     assert "Several" not in report
+
+
+async def test_a_repeat_by_hands_counts_nobody_twice_for_the_majority(room):
+    await ask(room, "Twice?", 1, 1)
+    await ask(room, "Twice?")
+    await room.do("PUT", "/class/questions/2/hands", answer=0, count=2)
+    assert "The majority was right on 1 of 1" in (await room.send("GET", "/class/report.html")).text
+
+
+async def test_the_teacher_can_take_a_student_who_has_left_off_the_podium(room):
+    await ask(room, "Why?", 0, 0)
+    await room.do("DELETE", "/class/question")
+    await room.do("PUT", "/class/scene", scene="podium")
+    code = await room.do("DELETE", "/class/me", room.students[0])
+    [student] = (await room.do("GET", "/class/controls"))["absent"]
+    assert [(await room.send("DELETE", f"/class/absent/{student}")).status_code for _ in range(2)] == [200, 409]
+    assert (await room.do("GET", "/class/screen"))["stage"]["podium"][0]["names"] == ["Ben"]
+    assert (await room.send("POST", "/join", code=code)).is_client_error

@@ -99,6 +99,10 @@ TERMS = {
         ("join Ana; leave Ana; carry; ask fees; switch; ask keys; carry; start_lesson; carry"),
         {},
     ),
+    "a ban holds for a student who was confirmed in the other copy": (
+        f"{BOTH_RIGHT}; carry; ban Ana; switch; remove Ana; join Ana laptop; confirm Ana; carry",
+        {"Ana": 1, "Ben": 1},
+    ),
     "reconnecting is no change": (
         ("join Ana; carry; switch; ask keys; carry"),
         {"Ana": 0},
