@@ -170,7 +170,7 @@ def _merge_student(leading: Student, other: Student) -> Student:
 
 def _resolve_replacements(students: dict[str, Student]) -> None:
     """Let each replaced id lead straight to one that is in use. Two copies may have replaced ids with each other."""
-    for student in [*students.values()]:
+    for student in students.values():  # each is read after the changes for those before it
         last = student
         visited = {student.id}
         while last.same_as in students and last.same_as not in visited:
