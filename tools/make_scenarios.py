@@ -23,8 +23,8 @@ from chain.simulation.commands import FAULTS, Command
 DOCS: Final = Path(__file__).resolve().parents[1] / "docs"
 INTRODUCTION: Final = """# Scenario files
 
-To set up a network of your own, describe it in a scenario, which is a TOML file. Every key has a default, so write only
-what you want to change. Save this one as `halves.toml`:
+To set up your own network, describe it in a TOML file called a scenario. Every key has a default, so you only need to
+include the ones you want to change. Save this example as `halves.toml`:
 
 ```toml
 title = "Two halves"
@@ -49,19 +49,21 @@ chainroom play halves.toml              # or: chainroom run halves.toml
 chainroom scenario show classroom       # how a packaged scenario is written; with --json, every key
 ```
 
-`--set` changes single keys, as in `chainroom run classroom --set consensus.interval=5s`. `--consensus raft` and
-`--nodes 20` are short for `consensus.protocol` and `network.nodes`. Every command that runs a scenario takes all three,
-and with `chainroom` alone they begin a new sandbox. Lengths of time are written like `"250ms"`, `"30m"`, `"1h30m"` or
-`"7d"`.
+Use `--set` to override individual keys, as in `chainroom run classroom --set consensus.interval=5s`. `--consensus raft`
+and `--nodes 20` are shortcuts for setting `consensus.protocol` and `network.nodes`. Every command that runs a scenario
+accepts all three options. If you pass them to `chainroom` without a subcommand, it starts a new sandbox. Durations are
+written as strings such as `"250ms"`, `"30m"`, `"1h30m"` or `"7d"`.
 
-All mistakes of a file are named at once, each with its line. Numbers may have quotes or not, a choice may have
-capitals, and one text may stand for a list of texts. The same holds for lessons, plans and themes.
+chainroom reports all errors in a file at once, with their line numbers. Quotes around numbers are optional, choices are
+case-insensitive, and you can use a single string in place of a list of strings. The same rules apply to lessons, plans
+and themes.
 
-`[consensus]` has other keys for each protocol; [their pages](protocols/) list them. Keys that only other protocols have
-are ignored, so a scenario runs under each of them. A key of `--set` or `--vary` gets a note on standard error if the
-other keys leave it without effect, as `network.delay_us` is under the default `delay_model`, or if the command replaces
-its value. A key in your own file gets a note if it has no effect under any protocol, and so does an event that comes
-after the end of the run. If `nodes.stakes_coins` lists more stakes than there are nodes, only the first ones are used.
+The keys in `[consensus]` depend on the protocol and are listed on [each protocol's page](protocols/). Keys that belong
+to other protocols are ignored, so you can run the same scenario under any protocol. chainroom prints a note to standard
+error if a key passed to `--set` or `--vary` has no effect or is overridden by the command. For example,
+`network.delay_us` has no effect with the default `delay_model`. It also warns you if your file contains a key that has
+no effect under any protocol, or an event scheduled after the run ends. If `nodes.stakes_coins` lists more stakes than
+there are nodes, the extra entries are ignored.
 """
 TABLES: Final[dict[str, type[msgspec.Struct]]] = {
     "Top level": Scenario,
@@ -82,7 +84,7 @@ def build_pages() -> dict[Path, str]:
     tables = "".join(map(build_table, TABLES, TABLES.values()))
     others = [kind for kind in get_args(Command) if kind not in FAULTS.values()]
     pages = {DOCS / "scenarios.md": INTRODUCTION + tables + build_commands("[[event]]", others)}
-    pages[DOCS / "scenarios.md"] += "\nOther commands are [faults](faults.md).\n"
+    pages[DOCS / "scenarios.md"] += "\nFor the remaining commands, see [Faults](faults.md).\n"
     before, heading, after = (DOCS / "faults.md").read_text(encoding="utf-8").partition("\n## What can go wrong\n")
     table = build_commands(heading.strip("\n# "), list(FAULTS.values()))
     pages[DOCS / "faults.md"] = before + table + "\n## " + after.partition("\n## ")[2]
