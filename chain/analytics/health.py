@@ -18,13 +18,17 @@ from chain.consensus.validators import Holdings
 from chain.simulation.facts import is_never_final
 from chain.simulation.fault_base import read_span
 from chain.simulation.fault_kinds import ClockSkew
-from chain.simulation.halts import MIN_DELAY_US, count_intervals_to_finality, is_on_demand
+from chain.simulation.halts import (
+    MIN_DELAY_US,
+    compute_sync_delay_us,
+    count_intervals_to_finality,
+    is_on_demand,
+    sum_synced_power,
+)
 from chain.simulation.safety import list_conflicting_finals
 from chain.simulation.world import World
 from chain.units import SECOND
 
-SYNC_INTERVALS: Final = 3
-"""After this many block intervals, a node that lacks a block is out of sync."""
 MIN_BLOCKS: Final = 30
 """Lost blocks are compared with at least this many."""
 
@@ -38,7 +42,7 @@ def get_interval_us(view: BlockWindow) -> int:
 
 def get_sync_delay_us(view: BlockWindow) -> int:
     """Return the time within which the nodes of a working network agree on a block."""
-    return max(MIN_DELAY_US, SYNC_INTERVALS * view.world.consensus.rules.interval_us)
+    return compute_sync_delay_us(view.world)
 
 
 def measure_silence(view: BlockWindow) -> float:
@@ -238,14 +242,7 @@ def _sum_synced(view: BlockWindow, power: Holdings) -> int:
     delay_us = get_sync_delay_us(view)
     height = max(0, int(np.searchsorted(view.times, view.at_us - delay_us, "right")) - 1)
     view.note_blocks([height])
-    known_us = view.reader.path[height].known_us
-    links = view.world.network.links
-    holders = zip(power.nodes, power.amounts, strict=True)
-    return sum(
-        amount
-        for node, amount in holders
-        if known_us[node] <= view.at_us or not links.is_online(node, view.at_us - delay_us)  # it is catching up
-    )
+    return sum_synced_power(view.world, power, view.reader.path[height], view.at_us)
 
 
 def measure_quorum_margin(view: BlockWindow) -> float:

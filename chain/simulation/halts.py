@@ -8,7 +8,7 @@ from itertools import pairwise
 from operator import itemgetter
 from typing import Final, NamedTuple
 
-from chain.consensus.base import Finality
+from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.gasper import GasperRules
@@ -17,6 +17,7 @@ from chain.consensus.protocol_file import find_file_name
 from chain.consensus.raft import RaftAgent
 from chain.consensus.snowman import SnowmanRules
 from chain.consensus.tendermint_rules import TendermintRules
+from chain.consensus.validators import Holdings
 from chain.simulation.facts import is_ancestor, is_never_final
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.safety import has_fixed_depth
@@ -29,6 +30,8 @@ UNLUCKY_INTERVALS: Final = 20
 """The same for blocks that come at random times. By chance, one gap in 500 million is longer."""
 MIN_DELAY_US: Final = 2 * SECOND
 """No shorter delay counts as late, however short the block interval is."""
+SYNC_INTERVALS: Final = 3
+"""After this many block intervals, a node that lacks a block is out of sync."""
 FINALITY_EPOCHS: Final = 4
 """Gasper finalizes its first checkpoint after four epochs, and later ones within three."""
 
@@ -61,6 +64,22 @@ def count_intervals_to_finality(world: World, holders: int) -> int:
     if isinstance(rules, DelegatedRules):
         return 2 * holders * rules.parameters.repetitions
     return 2 * max(1, world.consensus.depth)
+
+
+def compute_sync_delay_us(world: World) -> int:
+    """Return the time within which the nodes of a working network agree on a block."""
+    return max(MIN_DELAY_US, SYNC_INTERVALS * world.consensus.rules.interval_us)
+
+
+def sum_synced_power(world: World, power: Holdings, block: BlockRecord, at_us: int) -> int:
+    """Return the power of the running nodes that have a block, or have only just started and are catching up."""
+    links = world.network.links
+    before_us = at_us - compute_sync_delay_us(world)
+    return sum(
+        amount
+        for node, amount in zip(power.nodes, power.amounts, strict=True)
+        if links.is_online(node, at_us) and (block.known_us[node] <= at_us or not links.is_online(node, before_us))
+    )
 
 
 def list_gaps(world: World, canonical: Sequence[BlockRecord]) -> list[Gap]:
@@ -97,14 +116,14 @@ def list_halts(world: World, gaps: Sequence[Gap]) -> list[Gap]:
 
 
 def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
-    """Return the periods in which the chain grew, but finality was overdue and did not advance."""
+    """Return the periods in which the chain grew, but finality stood still: it was overdue, or has no quorum now."""
     rules = world.consensus.rules
     is_own_depth = rules.finality is Finality.DEPTH and find_file_name(world.consensus.name)
     if is_never_final(world) or is_voted(world) or has_fixed_depth(world) or is_own_depth:
         return []
-    holders = len(rules.get_holdings(world.get_canonical().state, world.consensus.agents).amounts)
+    power = rules.get_holdings(world.get_canonical().state, world.consensus.agents)
     limit_us = HALTED_INTERVALS * _get_turn_us(world)
-    max_age_us = count_intervals_to_finality(world, holders) * rules.interval_us + limit_us
+    max_age_us = count_intervals_to_finality(world, len(power.amounts)) * rules.interval_us + limit_us
     stalls = []
     final = world.tree.records[0]
     first = 0
@@ -116,11 +135,24 @@ def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
         wait = Gap(gaps[first].since_us, gap.until_us, is_ongoing=is_waiting)
         recent = gaps[max(first, number - HALTED_INTERVALS) : number + 1]
         has_grown = number - first > HALTED_INTERVALS
-        if has_grown and wait.span_us > limit_us and _measure_final_age_us(world, recent) > max_age_us:
+        is_long = wait.span_us > limit_us
+        is_overdue = is_long and has_grown and _measure_final_age_us(world, recent) > max_age_us
+        is_growing = gap.span_us <= limit_us  # otherwise the halt says it all
+        if is_overdue or (is_long and is_waiting and is_growing and _lacks_quorum(world, power)):
             stalls.append(wait)
         final = latest
         first = number + 1
     return stalls
+
+
+def _lacks_quorum(world: World, power: Holdings) -> bool:
+    """Return whether too little power follows the chain at the end of a run to make its blocks final."""
+    rules = world.consensus.rules
+    if type(rules).get_quorum is Rules.get_quorum:
+        return False
+    due_us = max(0, world.now_us - compute_sync_delay_us(world))
+    due = next(block for block in world.tree.iter_branch(world.get_canonical()) if block.published_us <= due_us)
+    return sum_synced_power(world, power, due, world.now_us) < rules.get_quorum(sum(power.amounts)).amount
 
 
 def _measure_final_age_us(world: World, recent: Sequence[Gap]) -> int:

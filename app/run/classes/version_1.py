@@ -273,7 +273,8 @@ def _convert_parts(content: dict[str, Any], old: _Parts, voters: _Voters, round_
         parts["controls"] = _omit(parts["controls"], "left", "banned")
     if "lesson" in parts:
         vote = parts["lesson"].get("vote", {}) | {"ballots": voters.identify(old.lesson.vote.ballots)}
-        vote["id"] = name_part("vote", (old.lesson.vote.number, old.lesson.vote.step))
+        if old.lesson.vote.step:
+            vote["id"] = name_part("vote", (old.lesson.vote.number, old.lesson.vote.step))
         parts["lesson"] = _omit(parts["lesson"], "first_votes") | {"vote": vote}
     if "stage" in parts:
         asked = {position: round_ids.get(number, "") for position, number in old.stage.questions.items()}

@@ -17,7 +17,7 @@ from chain.units import SECOND
 
 pytestmark = pytest.mark.statistics
 
-SEEDS = range(25) if os.environ.get("CHAINROOM_FULL") else (0, 1, 6)
+SEEDS = range(25) if os.environ.get("CHAINROOM_FULL") else (0, 1)
 SMALL = """
 network.nodes = 7
 traffic.rate_per_s = 0.1
@@ -113,6 +113,8 @@ def test_a_healthy_run_raises_no_alarm(variant: str, seed: int) -> None:
         ("tendermint", ("1m partition half for 15s",), []),
         ("tendermint", ("1m partition half for 35s", "3m stop half"), [("blocks", False), ("blocks", True)]),
         ("proof-of-stake", ("1m stop n00 n01 n02",), [("finality", True)]),
+        ("proof-of-stake consensus.slots_per_epoch=32", ("1m partition half",), [("finality", True)]),
+        ("proof-of-stake consensus.slots_per_epoch=32", ("1m stop n00 n01",), []),
     ],
 )
 def test_what_counts_as_a_halt(variant: str, faults: tuple[str, ...], expected: list[tuple[str, bool]]) -> None:
