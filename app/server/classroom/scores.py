@@ -25,11 +25,11 @@ class PersonResult(NamedTuple):
 def list_results(room: Classroom, world: World) -> list[PersonResult]:
     """Return the results of everyone who has ever joined, sorted by name.
 
-    Blocks and coins are those of the best chain in ``world``. While the podium is shown, they stay as they were when it
-    appeared.
+    Blocks and coins are those of the best chain in ``world``. Blocks break the podium's ties, so while it is shown,
+    they stay as they were when it appeared.
     """
     head = get_canonical(world, TimeUs(min(world.now_us, get_stage(room).podium_us or world.now_us)))
-    state = world.ledger.state(head.hash)
+    state = world.ledger.state(get_canonical(world, world.now_us).hash)
     points = room.questions.get_scores().points
     students = room.roster.select("present", "left", "removed", "banned")
     addresses = {student.id: room.members.accounts.get_address(student) for student in students}

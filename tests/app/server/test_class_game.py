@@ -1,5 +1,6 @@
 """What stands under a student's name is that student's doing, and a plan decides what can be done when."""
 
+import csv
 from collections.abc import AsyncIterator
 from hashlib import sha256
 
@@ -43,6 +44,19 @@ async def test_students_who_do_nothing_get_nothing(room: SmallClass) -> None:
         assert (me["coins"], me["blocks"], me["stage"]["standing"]["position"]) == ("100 CR", 0, None)
         assert name not in f"{me['chain']} {me['legend']} {me['caption']}"
     assert (await read_stage(room))["podium"] == []
+
+
+async def test_the_report_has_the_present_coins_while_the_podium_is_shown(room: SmallClass) -> None:
+    async def list_coins() -> set[str]:
+        report = await room.send("teacher", "GET", "/class/report.csv")
+        return {row["Coins"] for row in csv.DictReader(report.text.splitlines())}
+
+    room.wait(200)
+    await room.do("teacher", "PUT", "/class/scene", scene="podium")
+    await room.join("Late")
+    assert await list_coins() == {"0", "100"}
+    room.wait(200)
+    assert await list_coins() == {"100"}
 
 
 async def test_the_podium_stands_still_through_a_reorg_and_a_restart(room: SmallClass, monkeypatch) -> None:
