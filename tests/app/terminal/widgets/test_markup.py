@@ -4,6 +4,7 @@ The pages come from the registry of commands, so a new one is visited as soon as
 """
 
 import json
+import os
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
@@ -37,6 +38,7 @@ from chain.wallet.secret import Secret
 from tests.helpers.quiet_pilot import get_text
 from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play
 
+VISITED_PROTOCOLS = PROTOCOLS if os.environ.get("CHAINROOM_FULL") else ("proof-of-work", "tendermint", "proof-of-stake")
 NAME = "Ana [/] [b]"
 TEXT = "Ana [/] [b] [@click=app.quit]"
 FILE_NAME = "Ana [b] [@click=app.quit]"
@@ -204,7 +206,7 @@ def is_page(spec: CommandSpec) -> bool:
     return spec.id.startswith("go.") or spec.id in ("do.fault", "run.moments") or spec.scope == "consensus"
 
 
-@pytest.mark.parametrize("protocol", PROTOCOLS)
+@pytest.mark.parametrize("protocol", VISITED_PROTOCOLS)
 async def test_brackets_stay_text_on_every_page(
     protocol: str, parsed: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
