@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from app.base.formatting import plural
 from app.base.storage.accounts import check_label
 from app.base.storage.atomic import STANDARD_STREAM
 from app.base.storage.auto_lock import Unlocked
@@ -321,4 +322,4 @@ def import_wallet(source: Path | None, watch: str | None, label: str, name: str,
         Keystore.check_file(source)
         with _creating(keystore, may_replace=force and not name) as replacement:
             accounts = replacement.import_file(source, name)
-        print_text(f"imported {len(accounts)} accounts into {keystore.path}")
+        print_text(f"imported {plural(len(accounts), 'account')} into {keystore.path}")
