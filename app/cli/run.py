@@ -177,11 +177,11 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
 def _describe_fault(found: dict[str, Any]) -> str:
     fault = write_fault(msgspec.convert(found["fault"], AnyFault))
     wait_s = f"{found['block_wait_seconds']:.0f}"
-    stood = f"{plural(found['off_best_chain'], 'node')} off the best chain, up to {wait_s} s without a block"
+    stood = f"{plural(found['off_best_chain'], 'node')} on another branch, up to {wait_s} s without a block"
     recovery = found["recovery_seconds"]
     is_over = found["until_seconds"] is not None
     if recovery is not None:
-        after = f"recovered after {recovery:.1f} s"
+        after = f"block production recovered after {recovery:.1f} s"
     else:
         after = "not recovered" if is_over else "still active"
     return f"{fault}: {stood} during the fault; {after}"

@@ -116,7 +116,7 @@ def list_halts(world: World, gaps: Sequence[Gap]) -> list[Gap]:
 
 
 def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
-    """Return the periods in which the chain grew, but finality stood still: it was overdue, or has no quorum now."""
+    """Return the periods in which the chain grew, but finality stood still: it was overdue, or had no quorum."""
     rules = world.consensus.rules
     is_own_depth = rules.finality is Finality.DEPTH and find_file_name(world.consensus.name)
     if is_never_final(world) or is_voted(world) or has_fixed_depth(world) or is_own_depth:
@@ -138,21 +138,34 @@ def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
         is_long = wait.span_us > limit_us
         is_overdue = is_long and has_grown and _measure_final_age_us(world, recent) > max_age_us
         is_growing = gap.span_us <= limit_us  # otherwise the halt says it all
-        if is_overdue or (is_long and is_waiting and is_growing and _lacks_quorum(world, power)):
+        is_blocked = is_long and is_waiting and is_growing and _lacks_quorum(world, power, world.now_us)
+        if is_overdue or is_blocked or _grew_without_quorum(world, power, gaps[first : number + 1], limit_us):
             stalls.append(wait)
         final = latest
         first = number + 1
     return stalls
 
 
-def _lacks_quorum(world: World, power: Holdings) -> bool:
-    """Return whether too little power follows the chain at the end of a run to make its blocks final."""
+def _grew_without_quorum(world: World, power: Holdings, gaps: Sequence[Gap], limit_us: int) -> bool:
+    """Return whether the quorum was missing for so long that finality would otherwise have advanced."""
+    rules = world.consensus.rules
+    epoch_us = rules.constants.slots_per_epoch * rules.interval_us if isinstance(rules, GasperRules) else 0
+    tolerated_us = max(limit_us, epoch_us)
+    if sum(gap.span_us for gap in gaps) <= tolerated_us:
+        return False
+    spans_us = [gap.span_us for gap in gaps if _lacks_quorum(world, power, gap.until_us)]
+    growing_us = sum(span_us for span_us in spans_us if span_us <= limit_us)  # longer gaps are reported as halts
+    return sum(spans_us) > tolerated_us and growing_us > limit_us
+
+
+def _lacks_quorum(world: World, power: Holdings, at_us: TimeUs) -> bool:
+    """Return whether too little power follows the chain at a moment to make its blocks final."""
     rules = world.consensus.rules
     if type(rules).get_quorum is Rules.get_quorum:
         return False
-    due_us = max(0, world.now_us - compute_sync_delay_us(world))
-    due = next(block for block in world.tree.iter_branch(world.get_canonical()) if block.published_us <= due_us)
-    return sum_synced_power(world, power, due, world.now_us) < rules.get_quorum(sum(power.amounts)).amount
+    due_us = max(0, at_us - compute_sync_delay_us(world))
+    due = next(block for block in world.tree.iter_branch(world.get_canonical(at_us)) if block.published_us <= due_us)
+    return sum_synced_power(world, power, due, at_us) < rules.get_quorum(sum(power.amounts)).amount
 
 
 def _measure_final_age_us(world: World, recent: Sequence[Gap]) -> int:

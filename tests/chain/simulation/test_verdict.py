@@ -115,6 +115,13 @@ def test_a_healthy_run_raises_no_alarm(variant: str, seed: int) -> None:
         ("proof-of-stake", ("1m stop n00 n01 n02",), [("finality", True)]),
         ("proof-of-stake consensus.slots_per_epoch=32", ("1m partition half",), [("finality", True)]),
         ("proof-of-stake consensus.slots_per_epoch=32", ("1m stop n00 n01",), []),
+        (
+            "proof-of-stake consensus.slots_per_epoch=32",
+            ("10s stop n00 n01 n02 for 200s",),
+            [("blocks", False), ("finality", True)],
+        ),
+        ("proof-of-stake consensus.slots_per_epoch=32", ("1m stop n00 n01 n02 for 50s",), []),
+        ("delegated-proof-of-stake", ("1m stop n00 n01 n02 for 55s",), [("finality", False)]),
     ],
 )
 def test_what_counts_as_a_halt(variant: str, faults: tuple[str, ...], expected: list[tuple[str, bool]]) -> None:
