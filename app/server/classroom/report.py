@@ -207,6 +207,11 @@ def _draw_bar(count: int, total: int) -> str:
     return f'<td><meter value="{count}" max="{total}"></meter> {count}</td>'
 
 
+def _list_right_answers(room: Classroom, asked: Round) -> set[str]:
+    repeats = (other for other in room.questions.list_all() if other.question == asked.question)
+    return {text for other in repeats for choice, text in enumerate(other.choices) if choice == other.right}
+
+
 def _draw_votes(room: Classroom, asked: Round) -> str:
     shown = room.questions.describe(asked, is_teacher=True)
     columns = {"Before": shown.before, "After": shown.counts} if shown.before else {"Votes": shown.counts}
@@ -222,4 +227,6 @@ def _draw_votes(room: Classroom, asked: Round) -> str:
         remarks.append("This poll is anonymous and gives no points.")
     elif not asked.has_right_answer:
         remarks.append("No right answer was revealed, so this round gives no points.")
+    elif len(_list_right_answers(room, asked)) > 1:
+        remarks.append("Another round of this question had a different right answer. Each round is marked by its own.")
     return f"<table>{''.join(rows)}</table><p>{escape(' '.join(remarks).strip())}</p>"

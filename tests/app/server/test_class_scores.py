@@ -136,3 +136,15 @@ async def test_the_teacher_can_take_a_student_who_has_left_off_the_podium(room):
     assert [(await room.send("DELETE", f"/class/absent/{student}")).status_code for _ in range(2)] == [200, 409]
     assert (await room.do("GET", "/class/screen"))["stage"]["podium"][0]["names"] == ["Ben"]
     assert (await room.send("POST", "/join", code=code)).is_client_error
+
+
+async def test_the_report_points_out_rounds_with_different_right_answers(room):
+    async def count_remarks():
+        return (await room.send("GET", "/class/report.html")).text.count("a different right answer")
+
+    await ask(room, "Is the network split?", 0, 1, 0)
+    await ask(room, "Is it halted?", 1)
+    await ask(room, "Is the network split?", 1)
+    assert await count_remarks() == 0
+    await room.do("POST", "/class/question/answer", right=1)
+    assert await count_remarks() == 2
