@@ -1,9 +1,9 @@
-"""Seeded walks through a used program, under every protocol (tests/helpers/walker.py).
+"""Seeded walks through a used program, under several protocols (tests/helpers/walker.py).
 
 After each action, nothing has been raised, and no widget holds an object of a former run. After an exchange of runs,
 the screens say what they say in a program that has just been started on that run and moment.
 
-A failure prints its seed and actions. ``CHAINROOM_FULL=1`` walks 10 000 actions.
+A failure prints its seed and actions. ``CHAINROOM_FULL=1`` walks 10 000 actions, under every protocol.
 """
 
 import gc
@@ -44,6 +44,7 @@ from tests.helpers.walker import Walker
 pytestmark = pytest.mark.crossing
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
+PROTOCOLS = rank_protocols() if IS_FULL else ("proof-of-work", "tendermint", "proof-of-stake")
 SEEDS = range(10 if IS_FULL else 1)
 ACTIONS = 115 if IS_FULL else 30
 VIEWS = [tab.name for tab in TABS]
@@ -240,7 +241,7 @@ async def walk(still_app, home, protocol, seed, count):
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-@pytest.mark.parametrize("protocol", rank_protocols())
+@pytest.mark.parametrize("protocol", PROTOCOLS)
 async def test_a_long_walk_shows_only_the_open_run(still_app, tmp_path, protocol, seed):
     await walk(still_app, tmp_path, protocol, seed, ACTIONS)
 

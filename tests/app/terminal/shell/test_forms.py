@@ -47,6 +47,7 @@ from app.terminal.wallet_dialogs.dialogs import (
 from app.terminal.wallet_dialogs.manage import PartingDialog, RevealDialog
 from app.terminal.wallet_dialogs.pay import ProposalDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
+from app.views.wallet.address_book import Contact
 from app.views.wallet.multisig_proposals import build_proposal
 from app.views.wallet.payments import Draft, Payments
 from app.views.wallet.wallet import Wallets
@@ -88,7 +89,7 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "account": lambda given: AccountDialog(given.wallets),
     "artifact": lambda _: ArtifactDialog(),
     "choice": lambda _: ChoiceDialog("Choose", LINES, "c"),
-    "contact": lambda given: ContactDialog(given.wallets.address_book, "Omar"),
+    "contact": lambda given: ContactDialog(given.wallets.address_book, Contact("Omar", OMAR)),
     "create": lambda given: CreateWallet(given.wallets),
     "fault": lambda _: FaultDialog("What goes wrong?", LINES, "c"),
     "first run": lambda _: FirstRunScreen(),
