@@ -1,7 +1,8 @@
 """The page that goes with one transaction, from its signature to a final block.
 
 It borrows the run's clock: it goes back to the signature, and sets the speed for each stage. Leaving the page returns
-to the moment and the speed from before. A replay that opens the page keeps the clock to itself.
+to the moment and the speed from before, unless the user has gone back beyond the signature. A replay that opens the
+page keeps the clock to itself.
 """
 
 from functools import cached_property
@@ -139,7 +140,8 @@ class FollowPage(RunScreen):
     def on_unmount(self) -> None:
         """Give the clock back."""
         self._pacer.release()
-        if not self.is_from_start:
+        is_rewound = self.app.session is self._opened_in and self._opened_in.cursor_us < self._signed_us
+        if is_rewound or not self.is_from_start:
             return
         if self._return_us is None:
             self._opened_in.go_live()

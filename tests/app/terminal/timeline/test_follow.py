@@ -118,8 +118,24 @@ async def test_follows_a_past_transaction_through_a_reorg(start_still: Start, st
         session.seek(0)
         app.show()
         await app.wait_until(lambda: "Not signed" in app.get_text())
+        session.seek(story.moments["asked"])
         await pilot.press("escape")
         await app.wait_until(lambda: session.is_live)
+
+
+async def test_leaving_keeps_a_moment_that_the_user_chose_before_the_signature(home: Path) -> None:
+    async with play_with_coins(home) as player:
+        await player.pay("Omar", "5")
+        await player.press("enter")
+        await player.expect(FollowPage)
+        await player.advance(1)
+        await player.press("{", ",")
+        await player.see("Not signed")
+        chosen_us = player.session.cursor_us
+        await player.press("escape")
+        await player.home_again()
+        await player.pause()
+        assert (player.session.cursor_us, player.session.is_live) == (chosen_us, False)
 
 
 async def test_the_caption_counts_the_same_nodes_as_the_map_in_every_frame(start_still: Start, story: Story) -> None:
