@@ -12,7 +12,7 @@ from app.base.formatting import format_span, format_stake, name_node, plural, re
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
 from app.run.protocols.board import Board, Member, Votes, format_left, format_share
-from app.run.protocols.presentation import NodeChange, Presentation, ProtocolEvent, Wording
+from app.run.protocols.presentation import ClockRule, NodeChange, Presentation, ProtocolEvent, Wording
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedSeal
 from chain.encoding import decode
@@ -255,6 +255,7 @@ BITSHARES: Final = Presentation(
     payout="withdrawal",
     brief="a few elected producers take turns",
     rank=7,
+    clock_rule=ClockRule("EOS rejects blocks that are 7 s or more ahead"),
     wording=Wording(
         made="produced",
         confirming="confirming",

@@ -8,11 +8,12 @@ from app.base.formatting import format_coins, format_hashes, format_span, plural
 from app.base.models import NamedValue
 from app.run.protocols.board import Board
 from app.run.protocols.mining import TEXTS, add_next_block, describe_cost, draw_race
-from app.run.protocols.presentation import Presentation, Wording
+from app.run.protocols.presentation import ACCEPTS_EARLY_BLOCKS, ClockRule, Presentation, Wording
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.ghost import GhostSeal, choose_uncles
 from chain.consensus.mining import decode_seal
 from chain.simulation.world import World
+from chain.units import SECOND
 
 
 def get_uncles(record: BlockRecord) -> Any:
@@ -55,6 +56,9 @@ PRESENTATION = Presentation(
     short="GHOST",
     brief="fast mining · final by depth",
     rank=8,
+    clock_rule=ClockRule(
+        "Ethereum did not accept blocks over 15 s ahead of a node's clock", 15 * SECOND, ACCEPTS_EARLY_BLOCKS
+    ),
     wording=Wording(made="mined", turn=("next block",)),
     suits=(
         "open networks",

@@ -54,6 +54,7 @@ not final:
 The protocol's file has not declared it final.
 """
 SHORT_CELLS: Final = 12
+ACCEPTS_EARLY_BLOCKS: Final = "nodes accept blocks from the future"
 
 
 EventKind = Literal[
@@ -135,6 +136,15 @@ class Wording(NamedTuple):
     """Labels of the values that show how finality comes closer."""
 
 
+class ClockRule(NamedTuple):
+    """How a wrong clock is treated in the real protocol and here. Each protocol's page names the source."""
+
+    real: str
+    tolerance_us: int = 0
+    """The skew that real nodes accept too."""
+    simulated: str = f"{ACCEPTS_EARLY_BLOCKS}, so one fast clock can stall the chain"
+
+
 class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """Texts and functions that present a protocol."""
 
@@ -176,6 +186,8 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """Effects of a deposit and of an exit."""
     unpunished: str = ""
     """Consequence of signing two blocks for one turn. Empty if the state records it or blocks are not signed."""
+    clock_rule: ClockRule | None = None
+    """None if the real protocol is not known to treat a wrong clock differently."""
     trusts_members: bool = False
     """Whether a single dishonest member can break it."""
     has_fixed_coinbase: bool = False

@@ -11,7 +11,7 @@ from app.base.formatting import format_span, name_maker, name_node, plural
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
 from app.run.protocols.board import Board, Member, Votes, format_left, format_share
-from app.run.protocols.presentation import NodeChange, Presentation, ProtocolEvent, Wording
+from app.run.protocols.presentation import ClockRule, NodeChange, Presentation, ProtocolEvent, Wording
 from chain.consensus.aura import AuraRules, count_unfinal
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.proof_of_authority import DIFF_INTURN, NONCE_AUTH, CliqueSeal
@@ -277,6 +277,7 @@ AURA: Final = Presentation(
     short="PoA",
     brief="a few named signers take turns",
     rank=6,
+    clock_rule=ClockRule("Real Clique and Aura nodes accept no block before its time"),
     wording=Wording(made="sealed", turn=("in turn",), progress=("in turn",)),
     suits=(
         "private networks",

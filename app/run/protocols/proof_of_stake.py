@@ -13,7 +13,7 @@ from app.base.formatting import format_span, format_stake, name_node, plural
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
 from app.run.protocols.board import Board, Member, Votes, describe_block, format_left, format_share
-from app.run.protocols.presentation import EventKind, Presentation, ProtocolEvent, Wording
+from app.run.protocols.presentation import ClockRule, EventKind, Presentation, ProtocolEvent, Wording
 from chain.consensus.beacon_chain import NOBODY, BeaconState, get_proposer
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.gasper import get_vote_topic
@@ -357,6 +357,7 @@ PRESENTATION = Presentation(
     payout="withdrawal",
     brief="deposits · final after two epochs",
     rank=3,
+    clock_rule=ClockRule("Ethereum ignores a block until its slot begins"),
     wording=Wording(
         confirming="attesting", final="finalized", turn=("slot", "next"), progress=("justified", "finalized")
     ),

@@ -7,10 +7,11 @@ from app.base.glyphs import get_bar
 from app.base.models import NamedValue
 from app.run.protocols.board import Board
 from app.run.protocols.mining import TEXTS, add_next_block, describe_cost, draw_race
-from app.run.protocols.presentation import Presentation, ProtocolEvent, Wording
+from app.run.protocols.presentation import ACCEPTS_EARLY_BLOCKS, ClockRule, Presentation, ProtocolEvent, Wording
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.difficulty import MAX_HASH, compute_work, decode_compact
 from chain.simulation.world import World
+from chain.units import HOUR
 
 
 def draw(board: Board) -> None:
@@ -63,6 +64,7 @@ PRESENTATION = Presentation(
     short="PoW",
     brief="mining · final by depth",
     rank=1,
+    clock_rule=ClockRule("Bitcoin rejects blocks over 2 hours ahead of a node's clock", 2 * HOUR, ACCEPTS_EARLY_BLOCKS),
     wording=Wording(made="mined", turn=("next block",)),
     suits=("open networks", "For open networks such as Bitcoin, which anyone can join by mining."),
     beginning="The miners are looking for the first block.",

@@ -11,10 +11,10 @@ from app.base.formatting import format_span, format_stake, name_node, plural
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
 from app.run.protocols.board import Board, Member, Votes, describe_block
-from app.run.protocols.presentation import Presentation, Wording
+from app.run.protocols.presentation import ClockRule, Presentation, Wording
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.facts import compute_heads, is_ancestor
-from chain.units import NodeId
+from chain.units import SECOND, NodeId
 
 MAX_OPEN: Final = 12
 """Undecided blocks shown in the grid."""
@@ -154,6 +154,7 @@ PRESENTATION: Final = Presentation(
     short="Snowman",
     brief="random polls · final in seconds",
     rank=4,
+    clock_rule=ClockRule("Avalanche rejects blocks that are over 10 s ahead", 10 * SECOND),
     wording=Wording(confirming="polling", final="accepted", turn=("window",), progress=("polls",)),
     suits=(
         "open networks",

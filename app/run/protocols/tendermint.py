@@ -13,7 +13,7 @@ from app.base.formatting import format_delay, format_span, name_node, plural, sh
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
 from app.run.protocols.board import Board, Member, Votes, format_share
-from app.run.protocols.presentation import Presentation, ProtocolEvent, Wording
+from app.run.protocols.presentation import ClockRule, Presentation, ProtocolEvent, Wording
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.tendermint import KEPT_HEIGHTS
 from chain.consensus.tendermint_messages import EVIDENCE, NIL, PRECOMMIT, PREVOTE, PROPOSAL
@@ -250,6 +250,10 @@ PRESENTATION: Final = Presentation(
     payout="withdrawal",
     brief="votes · final at once",
     rank=2,
+    clock_rule=ClockRule(
+        "Real validators use their own timers, and would keep going",
+        simulated="validators wait for the last block's timestamp, so one fast clock can halt the chain",
+    ),
     wording=Wording(confirming="voting", final="decided", turn=("proposer",), progress=("prevotes", "precommits")),
     suits=(
         "several companies",
