@@ -15,7 +15,7 @@ import click
 from msgspec.structs import replace
 
 from app.cli.base import note
-from app.run.faults.caveats import list_caveats
+from app.run.commands.caveats import list_caveats
 from chain.consensus.registry import ONE_VOTE_EACH, PROTOCOLS
 from chain.errors import InvalidScenario
 from chain.scenario import Scenario, get_consensus_parameters, get_public_scenario, to_table

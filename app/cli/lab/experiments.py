@@ -37,7 +37,7 @@ from app.cli.sources import (
     read_scenario_and_keys,
     refuse_changes,
 )
-from app.run.faults.caveats import list_caveats
+from app.run.commands.caveats import list_caveats
 from app.run.saves.starting import list_scenarios
 from app.views.lab.cluster import WorkInterrupted
 from app.views.lab.scoreboard import MEASURES, describe_failed_runs

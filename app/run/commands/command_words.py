@@ -12,8 +12,8 @@ import msgspec
 from app.base.formatting import format_coins, format_hashes, format_span, join_names, plural, to_sentence
 from app.run.address_holders import Holders
 from app.run.blocks.movements import read_transfer
+from app.run.commands.caveats import describe_simplification
 from app.run.commands.command_sentences import ENDINGS, choose_sentences
-from app.run.faults.caveats import describe_simplification
 from app.run.faults.fault_words import NameNode, describe_fault, is_link, list_locations, name_location, name_nodes
 from app.run.payments.action_words import describe_action
 from app.run.payments.transaction_view import TransactionView, TransactionViews, find_submission

@@ -9,7 +9,7 @@ import pytest
 from click.testing import Result
 
 from app.cli.lab import experiments
-from app.run.faults.caveats import list_caveats
+from app.run.commands.caveats import list_caveats
 from app.run.saves.starting import list_scenarios, read_shipped_scenario
 from chain.lab.sweep import VERDICT_COLUMNS
 

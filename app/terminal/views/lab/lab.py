@@ -25,7 +25,7 @@ from app.base.commands import name_key
 from app.base.crash_report import OUT_OF_MEMORY
 from app.base.models import Cell, Column, Explanation, Table
 from app.base.text import clean
-from app.run.faults.caveats import list_caveats
+from app.run.commands.caveats import list_caveats
 from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.run.saves.starting import forget_chain
 from app.run.session import Session

@@ -9,7 +9,7 @@ from app.base.models import Choice
 from app.base.search import Terms, search
 from app.run.address_holders import find_people
 from app.run.advice import explain_mistake
-from app.run.faults.caveats import describe_simplification
+from app.run.commands.caveats import describe_simplification
 from app.run.faults.fault_words import (
     VERBS,
     describe_briefly,
