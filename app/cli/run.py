@@ -177,7 +177,7 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
 def _describe_fault(found: dict[str, Any]) -> str:
     fault = write_fault(msgspec.convert(found["fault"], AnyFault))
     wait_s = f"{found['block_wait_seconds']:.0f}"
-    stood = f"{plural(found['off_best_chain'], 'node')} on another branch, up to {wait_s} s without a block"
+    stood = f"{plural(found['off_best_chain'], 'node')} on another branch, up to {wait_s} s without a canonical block"
     recovery = found["recovery_seconds"]
     is_over = found["until_seconds"] is not None
     if recovery is not None:

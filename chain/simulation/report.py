@@ -16,7 +16,7 @@ from chain.simulation.faults import ActiveFault
 from chain.simulation.halts import list_finality_stalls, list_gaps, list_halts
 from chain.simulation.joining import Joining
 from chain.simulation.reorgs import find_reorgs
-from chain.simulation.safety import count_lost_finals, list_conflicting_finals
+from chain.simulation.safety import count_lost_finals, counts_signers, list_conflicting_finals
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import MILLISECOND, NEVER, SECOND, TimeUs
@@ -152,15 +152,17 @@ def compute_finality(world: World, canonical: list[BlockRecord]) -> dict[str, An
 def compute_final_times(world: World, canonical: list[BlockRecord], at_us: TimeUs | None = None) -> list[int]:
     """Return when each final block of the canonical branch became final, lowest first, in µs; NEVER if unknown.
 
-    With finality by depth, this is when the last required confirmation was published. Otherwise it is when half of the
+    With a fixed depth, this is when the last required confirmation was published. Otherwise it is when half of the
     nodes had declared the block or a later one final or, if nodes declare nothing, when the deciding block was
     published.
     """
     kind = world.consensus.rules.finality
     height = min(world.get_finalized(at_us).height, len(canonical))
+    if counts_signers(world):
+        return _compute_followed_times(world, canonical)[:height]
     if kind is Finality.DEPTH:
         later = world.consensus.depth - 1
-        last = len(canonical) - 1  # after an election of fewer producers, fewer confirmations are enough
+        last = len(canonical) - 1  # a protocol file may need fewer confirmations than it declares
         return [canonical[min(index + later, last)].published_us for index in range(height)]
     if all(record.final_us is None for record in canonical):
         return _compute_followed_times(world, canonical)

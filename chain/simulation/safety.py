@@ -7,8 +7,10 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
+from chain.consensus.aura import AuraRules
 from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.mining import HashingRules
 from chain.consensus.proof_of_authority import CliqueRules
 from chain.consensus.protocol_file import find_file_name
@@ -20,6 +22,12 @@ from chain.units import TimeUs
 def has_fixed_depth(world: World) -> bool:
     """Return whether a fixed number of confirmations makes a block final, whoever has made them."""
     return isinstance(world.consensus.rules, HashingRules | CliqueRules)
+
+
+def counts_signers(world: World) -> bool:
+    """Return whether confirmations make a block final only if different signers made them, as in Aura and BitShares."""
+    rules = world.consensus.rules
+    return rules.finality is Finality.DEPTH and isinstance(rules, AuraRules | DelegatedRules)
 
 
 def list_conflicting_finals(world: World, path: Sequence[BlockRecord], at_us: TimeUs) -> list[BlockRecord]:

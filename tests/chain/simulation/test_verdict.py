@@ -11,7 +11,7 @@ from chain.consensus.base import Finality
 from chain.consensus.registry import PROTOCOLS
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation.joining import is_voted
-from chain.simulation.report import compute_verdict
+from chain.simulation.report import compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND
 
@@ -128,3 +128,16 @@ def test_what_counts_as_a_halt(variant: str, faults: tuple[str, ...], expected: 
     run = begin(variant, *faults)
     run.run_until(240 * SECOND)
     assert [(halt["of"], halt["is_ongoing"]) for halt in compute_verdict(run.world)["halts"]] == expected
+
+
+@pytest.mark.parametrize("variant", VARIANTS[-2:])
+def test_the_time_until_finality_includes_an_outage(variant: str) -> None:
+    run = begin(variant, "1m stop n00 n01 n02 n03 for 200s")
+    world = run.world
+    observed_s = []
+    for second in range(1, 360):
+        run.run_until(second * SECOND)
+        observed_s += [second] * (world.get_finalized().height - len(observed_s))
+    canonical = [block for block in world.tree.iter_branch(world.get_canonical()) if block.height][::-1]
+    assert [final_us / SECOND for final_us in compute_final_times(world, canonical)] == pytest.approx(observed_s, abs=1)
+    assert measure_longest(observed_s) > 150
