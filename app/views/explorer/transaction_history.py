@@ -26,6 +26,7 @@ from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.joining import is_voted
+from chain.simulation.safety import counts_signers
 from chain.simulation.world import World
 from chain.units import NEVER, TimeUs
 
@@ -83,7 +84,7 @@ def _list_end(world: World, status: Status) -> list[Timed]:
 def _list_confirmations(world: World, view: TransactionView, block: BlockRecord) -> list[Timed]:
     """Return the confirmations up to the final one."""
     depth = world.consensus.depth if world.consensus.rules.finality is Finality.DEPTH else 0
-    if not depth:
+    if not depth or counts_signers(world):
         return [_build_decision(world, view)]
     joined_us = view.moves[-1].time_us  # until then, its blocks confirmed nothing
     branch = get_index(world).get_branch(view.observer.head)
@@ -103,7 +104,7 @@ def _list_confirmations(world: World, view: TransactionView, block: BlockRecord)
 
 
 def _build_decision(world: World, view: TransactionView) -> Timed:
-    """Return whether a block is final, for protocols in which this does not depend on depth."""
+    """Return whether a block is final, for protocols in which this does not depend on depth alone."""
     promise = get_promise(world)
     if (final_us := view.final_us) is not None:
         return _date(final_us, "✔", promise.final, "final")
