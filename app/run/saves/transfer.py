@@ -1,6 +1,7 @@
 """Exporting and importing saves. An export can take a class along, as the notes of its run."""
 
 import secrets
+from collections import Counter
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -115,6 +116,11 @@ def import_record(saves: Saves, document: SaveDocument, network: Side | None = N
     record = find_class_of(migrate(saves, saves.on_notice), document)
     if arrived is None or record is None or not record.has_begun:
         return None
+    if namesakes := _list_namesakes(record):
+        saves.on_notice(
+            f"The merged class lists these names twice: {', '.join(namesakes)}. If both entries are the same "
+            "student, press “Restore earlier points” on the teacher's page. Coins are not combined."
+        )
     if network is not None and here is not None:
         chosen, other = (here, arrived) if network == "here" else (arrived, here)
         return ImportedClass(_choose_network(saves, chosen, other))
@@ -124,6 +130,12 @@ def import_record(saves: Saves, document: SaveDocument, network: Side | None = N
         saves.on_notice(f"This computer has a newer copy of the class {record.title}, so its network continues.")
     has_choice = here is not None and not (includes(here, arrived) or includes(arrived, here))
     return ImportedClass(record, has_choice)
+
+
+def _list_namesakes(record: ClassRecord) -> list[str]:
+    """Return the names that several enrolled students have, which only a merge can cause."""
+    names = Counter(student.name for student in record.students if student.is_enrolled)
+    return sorted(name for name, count in names.items() if count > 1)
 
 
 def _choose_network(saves: Saves, chosen: ClassRecord, other: ClassRecord) -> ClassRecord:

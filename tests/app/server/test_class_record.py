@@ -584,3 +584,20 @@ async def test_the_save_of_a_class_without_phones_is_not_called_only_watched(hom
     await raise_hands(home)
     await home.stop()
     assert set_last_aside(home.saves).endswith(", 1 class")
+
+
+async def test_an_import_names_a_student_who_joined_both_copies_separately(home, move_to, tmp_path):
+    class_id = await home.begin("Ana")
+    await home.stop()
+    call("export", "last", tmp_path / "out.json")
+    move_to("laptop")
+    assert "twice" not in call("import", tmp_path / "out.json")
+    for place in "school", "laptop":
+        computer = move_to(place)
+        computer.open(class_id=class_id)
+        await computer.join("José", device=place)
+        await computer.quiz(f"At the {place}?", José=0)
+        await computer.stop()
+    call("export", "last", tmp_path / "back.json")
+    move_to("school")
+    assert "names twice: José." in " ".join(call("import", tmp_path / "back.json").split())
