@@ -195,6 +195,11 @@ def test_says_so_when_nothing_was_finalised() -> None:
     assert row.show(score | {"finality_seconds_mean": 6.5, "finality_seconds_median": 6}) == "6.50 / 6.00"
 
 
+def test_liveness_is_not_judged_before_the_first_final_block() -> None:
+    row = next(measure for measure in present.MEASURES if measure.label == "liveness")
+    assert row.show(HEALTHY | {"finality": "economic", "final_blocks": 0}) == "no final block"
+
+
 def test_the_span_is_limited_to_a_day() -> None:
     assert read_span(" 2h ") == 2 * HOUR
     for wrong in ("0s", "2d", "x", ""):
@@ -209,7 +214,7 @@ async def test_a_halted_protocol_is_named_first_and_wins_no_row(start_still: Sta
         view = await open_lab(app, pilot, "2m")
         await compare(app, view, pilot)
         assert "Tendermint · The chain has halted" in app.get_text()
-        assert "no final block" in app.get_text(), "it is too early to judge proof of stake"
+        assert "Proof of Stake · Finality is stuck" in app.get_text()
         halted = [score for score in view._scores if score["protocol"] == "tendermint"]
         assert not any("✓" in present.build_row(row, view._scores, halted)[1].text for row in present.MEASURES)
         assert summarize_scores(halted).bars[0].note == "halted"
