@@ -592,11 +592,11 @@ async def test_an_import_names_a_student_who_joined_both_copies_separately(home,
     call("export", "last", tmp_path / "out.json")
     move_to("laptop")
     assert "twice" not in call("import", tmp_path / "out.json")
-    for place in "school", "laptop":
-        computer = move_to(place)
+    for location in "school", "laptop":
+        computer = move_to(location)
         computer.open(class_id=class_id)
-        await computer.join("José", device=place)
-        await computer.quiz(f"At the {place}?", José=0)
+        await computer.join("José", device=location)
+        await computer.quiz(f"At the {location}?", José=0)
         await computer.stop()
     call("export", "last", tmp_path / "back.json")
     move_to("school")
