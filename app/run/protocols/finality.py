@@ -32,7 +32,13 @@ class Promise(NamedTuple):
 
     def describe_progress(self, confirmations: int) -> str:
         """Return the progress of a block that is not final yet: ``3 of 6 confirmations``."""
-        return f"{confirmations} of {self.depth} confirmations" if self.depth else plural(confirmations, "confirmation")
+        if self.is_within_depth(confirmations):
+            return f"{confirmations} of {self.depth} confirmations"
+        return plural(confirmations, "confirmation")
+
+    def is_within_depth(self, confirmations: int) -> bool:
+        """Return whether the depth measures progress. With too few signers, a block passes it and is not final."""
+        return self.depth > 0 and confirmations <= self.depth
 
     def describe_final(self, confirmations: int) -> str:
         """Return the status of a final block: ``final by depth · 7 confirmations``."""

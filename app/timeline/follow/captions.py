@@ -145,7 +145,8 @@ class Captioner:
             news = f"It is in {self._name(block)}, with {plural(confirmations - 1, 'block')} on top."
         if depth := self.promise.depth:
             title = self.promise.describe_progress(confirmations) if confirmations else "Undecided"
-            gauges = (Gauge("depth", f"{confirmations} of {depth}", confirmations / depth), *gauges)
+            if self.promise.is_within_depth(confirmations):
+                gauges = (Gauge("depth", f"{confirmations} of {depth}", confirmations / depth), *gauges)
         elif confirmations:
             head = get_canonical(self.world, self.at_us)
             title = get_presentation(self.world).describe_progress(block, head).capitalize() or title

@@ -246,7 +246,9 @@ def _summarize_progress(view: TransactionView, promise: Promise) -> str:
         return f"{view.nodes_reached}/{view.observer.world.node_count} nodes"
     if view.state == "final":
         return f"{plural(view.confirmations, 'block')} deep" if promise.depth else promise.word
-    return f"{view.confirmations} of {promise.depth} deep" if promise.depth else "not final yet"
+    if promise.is_within_depth(view.confirmations):
+        return f"{view.confirmations} of {promise.depth} deep"
+    return "not final yet"
 
 
 def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Explanation:
@@ -254,8 +256,8 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
     view = payment.view
     holder = None if payment.other is None else holders.get(payment.other)
     is_sale = not (payment.is_outgoing or payment.tokens) and (holder is None or holder.kind != "faucet")
-    missing = plural(max(1, promise.depth - view.confirmations), "more block")
-    wait = f"wait for {missing}" if promise.depth else "wait until it is final"
+    missing = plural(promise.depth - view.confirmations, "more block")
+    wait = f"wait for {missing}" if view.confirmations < promise.depth else "wait until it is final"
     if not promise.word:
         wait = "the more they are worth, the more blocks to wait for"
     world = view.observer.world

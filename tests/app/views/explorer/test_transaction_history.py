@@ -22,6 +22,9 @@ def test_confirmations_by_too_few_signers_make_nothing_final():
     payment = payer.send()
     payer.run_until(lambda: payer.view(payment).confirmations > payer.world.consensus.depth, 900)
     assert not is_shown_as_final(payer, payment)
+    payer.run(1)  # until the sender's node has the block too
+    status = get_status(payer.world, payer.world.transactions.get(payment), payer.world.now_us)
+    assert "· 8 confirmations ·" in status.words
     payer.start(6)
     payer.run_until(lambda: payer.view(payment).state == "final", 900)
     payer.run(5)
