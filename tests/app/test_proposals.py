@@ -313,7 +313,8 @@ def test_the_series_show_the_past_as_it_was(protocol):
 def test_the_command_line_reports_the_halt_of_raft():
     arguments = ["run", "sandbox", "--consensus", "raft", "--set", "network.nodes=4", "--until", "3m"]
     printed = CliRunner().invoke(cli, [*arguments, "--fault", "35s partition half for 2m"]).output
-    assert "up to 120 s without a block" in printed
+    assert printed.startswith("The chain halted")
+    assert "up to 120 s without a canonical block" in printed
     assert float(re.search(r"0 stale .* every (\S+) s", printed)[1]) > 20
 
 

@@ -138,7 +138,7 @@ def has_source(player: Player) -> bool:
 
 
 ELSEWHERE = ("open another run", "new run")
-OF_THE_RUN = "belong to their run, and a new run has none"
+OF_THE_RUN = "belong to a particular run and are not copied to new runs"
 THINGS = {
     "caption": Thing(write_caption, lambda player: "My words" in dict(list_captions(player)), ELSEWHERE, OF_THE_RUN),
     "note": Thing(write_note, lambda player: ("My words", "Ask them") in list_captions(player), ELSEWHERE, OF_THE_RUN),
@@ -149,7 +149,7 @@ THINGS = {
         schedule_payment,
         lambda player: [entry.amount for entry in player.app.payments.get_scheduled()] == [7 * COIN],
         (*ELSEWHERE, "branch", "another consensus"),
-        "A new run, a branch or another consensus doesn't send it",
+        "It is not carried over when you start a new run, branch, or try another consensus protocol",
     ),
     "lesson answer": Thing(
         answer_lesson,
@@ -270,8 +270,9 @@ CASES = [
 ]
 
 
-def read_manual() -> str:
-    return " ".join(" ".join((ROOT / f"docs/{page}.md").read_text() for page in ("saves", "wallet")).split())
+def test_the_manual_says_what_stays_behind():
+    manual = " ".join(" ".join((ROOT / f"docs/{page}.md").read_text() for page in ("saves", "wallet")).split())
+    assert [name for name, thing in THINGS.items() if thing.stays_behind and thing.why not in manual] == []
 
 
 @pytest.mark.parametrize(("setting", "way"), CASES)
@@ -291,7 +292,6 @@ async def test_what_was_written_is_there_after_leaving(
             for name in names:
                 stays_behind = way in THINGS[name].stays_behind
                 assert THINGS[name].is_there(player) != stays_behind, name
-                assert not stays_behind or THINGS[name].why in read_manual(), name
         has_left = player.session is not left
         if way == "kill":  # the next start finds only what is on the disk after the journal's next line
             await player.app.write_journal()
