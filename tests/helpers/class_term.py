@@ -144,9 +144,17 @@ class Term:
         self.sheet.ask(QUESTIONS[name])
         self.own_poll = self.sheet.shown if is_poll else None
 
+    async def _read_round(self, column: int) -> dict:
+        return [question for question in await self._read("asked") if any(question["counts"])][column]
+
+    async def correct(self, column: int, right: int) -> None:
+        asked = await self._read_round(column)
+        await self.home.teach("PUT", f"/rounds/{asked['id']}/answer", right=right)
+        self.sheet.list_questions()[column].reveal(self.sheet.note(right))
+
     async def ask_again(self, column: int) -> None:
-        answered = [question for question in await self._read("asked") if any(question["counts"])]
-        await self.home.teach("POST", f"/questions/{answered[column]['number']}/again")
+        asked = await self._read_round(column)
+        await self.home.teach("POST", f"/questions/{asked['number']}/again")
         self.sheet.ask(self.sheet.list_questions()[column].question)
 
     async def go_to_part(self, position: int) -> None:

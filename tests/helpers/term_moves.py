@@ -84,6 +84,9 @@ def _iter_question_moves(term: Term) -> Iterator[str]:
         yield "start_lesson"
     else:
         yield from ("go_to_step", "end_lesson")
+    for column, earlier in enumerate(sheet.list_questions()):
+        if earlier.right is not None and not earlier.question.is_poll:
+            yield from (f"correct {column} {right}" for right in (0, 1, -1) if right != earlier.right.value)
     if (vote := sheet.shown) is None:
         return
     yield "close"

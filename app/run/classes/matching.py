@@ -61,7 +61,7 @@ def _is_open_quiz(asked: Round) -> bool:
 
 def _is_final(asked: Round) -> bool:
     """Return whether a round was revealed before its migration, so that its votes haven't changed since."""
-    return asked.right is not None and not asked.revealed_ms
+    return asked.right is not None and not asked.closed_ms
 
 
 def _may_be_same(one: Round, other: Round) -> bool:

@@ -143,6 +143,7 @@ def _unite_students(leading: ClassRecord, other: ClassRecord) -> tuple[Student, 
         elif student.id in answered:  # early releases forgot the students who were gone
             students[student.id] = replace(student, node=None)
     _resolve_replacements(students)
+    _keep_leading_accounts(students, leading)
     unchanged = (student for student in leading.members if student.name == students[student.id].name)
     seated_first = (students[student.id] for student in (*unchanged, *leading.members, *students.values()))
     nodes = _assign_nodes(seated_first)
@@ -178,6 +179,15 @@ def _resolve_replacements(students: dict[str, Student]) -> None:
             visited.add(last.id)
         students[student.id] = replace(student, same_as=last.id)
         students[last.id] = replace(last, same_as="", removals=take_maxima(last.removals, student.removals))
+
+
+def _keep_leading_accounts(students: dict[str, Student], leading: ClassRecord) -> None:
+    """Give students whom the leading copy knows only by a replaced id the accounts that they have in its network."""
+    known = {student.id for student in leading.students}
+    for earlier in leading.students:
+        present_id = students[earlier.id].same_as
+        if earlier.is_enrolled and earlier.address and present_id and present_id not in known:
+            students[present_id] = replace(students[present_id], address=earlier.address, key_name=earlier.key_name)
 
 
 def _assign_nodes(students: Iterable[Student]) -> dict[str, int]:

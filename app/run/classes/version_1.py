@@ -243,6 +243,12 @@ def _iter_questions(old: _Class, voters: _Voters) -> Iterator[tuple[_Question, R
 
 
 def _iter_steps(old: _Class, voters: _Voters) -> Iterator[Round]:
+    """Yield the first votes. Version 1 didn't record which teaching of a lesson they came from.
+
+    If the class is at the newest step that it has ever voted on, a further vote is taken for a second attempt. At any
+    other step, the lesson is taken to be taught again.
+    """
+    newest_step = next(reversed(old.parts.lesson.first_votes), "")
     for position, (step, saved) in enumerate(old.parts.lesson.first_votes.items()):
         if saved is None:
             continue
@@ -253,7 +259,7 @@ def _iter_steps(old: _Class, voters: _Voters) -> Iterator[Round]:
         kept = {student: own.steps[step] for student, own in voters.kept.items() if step in own.steps}
         verdicts = kept | voters.identify(vote.verdicts)
         votes = {student: int(not is_right) for student, is_right in verdicts.items()}
-        is_under_way = step.endswith(f" {old.parts.lesson.vote.step}")
+        is_under_way = step == newest_step and step.endswith(f" {old.parts.lesson.vote.step}")
         yield Round(
             ask=vote.title,
             choices=VERDICTS,

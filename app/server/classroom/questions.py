@@ -15,7 +15,7 @@ from pydantic import BaseModel, Field
 from app.run.classes.edit_clock import EditClock
 from app.run.classes.poll_voters import Voters
 from app.run.classes.record import ClassRecord
-from app.run.classes.rounds import Answer, Round
+from app.run.classes.rounds import ONLY_VOTES, Answer, Round
 from app.run.classes.scoring import Scores, compute_scores
 from chain.errors import CommandRefused
 
@@ -56,6 +56,11 @@ def _count_changes(asked: Round, earlier: Round) -> int | None:
 
 def _refuse(text: str) -> CommandRefused:
     return CommandRefused("command/question", text)
+
+
+def _check_choice(asked: Round, choice: int) -> None:
+    if not 0 <= choice < len(asked.choices):
+        raise _refuse("The question has no such answer.")
 
 
 class ClassQuestions:
@@ -218,10 +223,21 @@ class ClassQuestions:
         closed_ms = now_ms if asked.right is None else asked.closed_ms
         self._put(replace(asked, right=right, revealed_ms=now_ms, closed_ms=closed_ms, changed=changed))
 
+    def correct(self, round_id: str, right: int) -> None:
+        """Change the right answer of a revealed quiz round, without showing the round again. Raises CommandRefused."""
+        asked = self.find(round_id)
+        if asked is None or asked.is_anonymous or asked.right is None:
+            raise _refuse("Only a quiz question that has been revealed can be corrected.")
+        if right != ONLY_VOTES:
+            _check_choice(asked, right)
+        corrected = replace(asked, right=right)
+        if corrected.is_anonymous:
+            raise _refuse("Without a right answer, this question would become a poll and lose its students' answers.")
+        self._put(replace(corrected, revealed_ms=self._clock.tick()))
+
     def set_hands(self, asked: Round, choice: int, count: int) -> None:
         """Note how many have raised their hands for a choice. Raises CommandRefused."""
-        if not 0 <= choice < len(asked.choices):
-            raise _refuse("The question has no such answer.")
+        _check_choice(asked, choice)
         self._put(replace(asked, hands=asked.hands | {choice: count}, hands_ms=self._clock.tick()))
 
     def add_step(self, judged: Round) -> None:

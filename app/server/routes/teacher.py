@@ -348,3 +348,10 @@ async def reveal(room: Room, right: Annotated[int, Body(embed=True, strict=True,
         raise HTTPException(409, "There is no question with this answer.")
     room.questions.reveal(room.question.id, right)
     await room.host.store()
+
+
+@teacher.put("/rounds/{round_id}/answer", dependencies=is_teacher)
+async def correct_answer(room: Room, round_id: str, right: Annotated[int, Body(embed=True, strict=True)]) -> None:
+    """Correct the right answer of one of `asked`, given by `id`; -1 means none. Only that round is marked again."""
+    room.questions.correct(round_id, right)
+    await room.host.store()

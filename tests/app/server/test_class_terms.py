@@ -26,6 +26,18 @@ TERMS = {
         f"{BOTH_RIGHT}; ask_again 0; hands 1 7; reveal 0; close",
         {"Ana": 1, "Ben": 1},
     ),
+    "a correction marks only its own round again, and survives a kill": (
+        f"{BOTH_RIGHT}; ask_again 0; answer Ben 0; correct 0 1; kill; reveal 0",
+        {"Ana": 0, "Ben": 1},
+    ),
+    "a quiz that was closed without a right answer can be marked later": (
+        "join Ana; ask fees; answer Ana 0; reveal -1; close; restart; correct 0 0",
+        {"Ana": 1},
+    ),
+    "a correction made at home wins in the merge": (
+        f"{BOTH_RIGHT}; carry; correct 0 1; switch; ask fees; answer Ben 0; reveal 0; switch; carry here",
+        {"Ana": 0, "Ben": 1},
+    ),
     "a rehearsed step still scores": (
         f"{TO_STEP}; solve; join Ana; {TO_STEP}; vote Ana 0; solve",
         {"Ana": 1},
@@ -149,3 +161,37 @@ async def test_a_revoked_personal_code_stays_invalid_after_the_student_returns(t
     code = await term.home.do("Ana", "GET", "/class/me/code")
     await term.play(f"{removal}; join Ana")
     await term.home.refuse("", "POST", "/join", code=code, name="Ana", device="laptop")
+
+
+async def test_only_the_teacher_corrects_and_only_a_revealed_quiz(term):
+    await term.play(f"{BOTH_RIGHT}; ask poll; answer Ana 0; reveal 0; ask fees; answer Ana 0")
+    revealed, poll, still_open = (asked["id"] for asked in (await term.home.teach("GET", ""))["asked"])
+    for round_id, right in (revealed, 3), (revealed, -2), (poll, 1), (still_open, 0), ("1", 1):
+        await term.home.refuse("teacher", "PUT", f"/class/rounds/{round_id}/answer", right=right)
+    await term.home.refuse("Ana", "PUT", f"/class/rounds/{revealed}/answer", right=1)
+    await term.play("answer Ben 0")
+
+
+async def test_a_correction_never_turns_a_quiz_into_a_poll(term):
+    await term.play("join Ana")
+    await term.home.teach("PUT", "/question", ask="Who gets the fee?", answers=["The miner", "The payee"])
+    await term.home.do("Ana", "POST", "/class/me/vote", answer=0)
+    await term.home.teach("POST", "/question/answer", right=0)
+    [asked] = (await term.home.teach("GET", ""))["asked"]
+    await term.home.refuse("teacher", "PUT", f"/class/rounds/{asked['id']}/answer", right=-1)
+    assert '"Ana","1"' in (await term.home.send("teacher", "GET", "/class/report.csv")).text
+
+
+async def read_address(term):
+    [person] = (person for person in (await term.home.teach("GET", ""))["participants"] if person["name"] == "Eva")
+    return person["address"]
+
+
+@pytest.mark.parametrize("ending", ["carry file; confirm Eva", "carry; confirm Eva; import_file file"])
+async def test_a_student_who_joined_two_copies_keeps_her_account_in_the_network_that_continues(term, ending):
+    await term.play("join Ana; carry; switch; join Eva; ask fees; answer Eva 0; reveal 0")
+    at_school = await read_address(term)
+    await term.play("switch; join Eva laptop; ask keys; answer Eva 0; reveal 0")
+    at_home = await read_address(term)
+    await term.play(ending)
+    assert await read_address(term) == at_home != at_school

@@ -52,6 +52,34 @@ async def test_the_teacher_restores_the_points_of_a_student_who_returns_on_anoth
     await expect(desktop.locator("#set [name=kind]")).to_have_value("quiz")
 
 
+async def test_the_teacher_corrects_an_earlier_answer_while_another_question_is_open(serve, desktop, phone):
+    served = serve("--class", "--seed", "5")
+    await desktop.add_init_script(HURRY)
+    await desktop.goto(served.teacher)
+    await join(phone, served.url, served.code, "Ana")
+    await desktop.select_option("#set [name=kind]", "quiz")
+    await ask(desktop, "Who lends money?")
+    await phone.get_by_role("button", name="Banks").click()
+    await expect(desktop.locator("#voted")).to_contain_text("1 of 1")
+    await desktop.get_by_role("button", name="Miners").click()
+    await expect(desktop.locator("#withdraw")).to_have_count(0)
+    await ask(desktop, "Who makes blocks?")
+    menu = desktop.locator("#asked").get_by_label("Right answer")
+    await expect(menu).to_have_value("1")
+
+    await desktop.route("**/rounds/*/answer", lambda route: route.abort(), times=1)
+    await menu.select_option(label="Banks")
+    await expect(desktop.locator("#asked #problem")).to_be_visible()
+    await expect(menu).to_have_value("1")  # a correction that didn't arrive must not look saved
+
+    async with desktop.expect_response("**/rounds/*/answer"):
+        await menu.press("ArrowUp")
+    await expect(menu).to_have_value("0")
+    async with connect(served.url, served.teacher.rpartition("=")[2]) as api:
+        assert '"Ana","1"' in (await api.get("/class/report.csv")).text
+        assert (await api.get("/class")).json()["question"]["ask"] == "Who makes blocks?"
+
+
 async def test_a_student_returns_under_her_generated_name(serve, phone):
     served = serve("--class", "--seed", "5")
     async with connect(served.url, served.teacher.rpartition("=")[2]) as api:

@@ -1,6 +1,7 @@
 // The questions that the class has been asked, and the report about them.
 import { h } from "../components/dom.js";
-import { request, send } from "./api.js";
+import { Field, Notice } from "../components/form.js";
+import { act, request, send } from "./api.js";
 import { Action } from "./sections.js";
 import { store } from "./state.js";
 
@@ -36,14 +37,34 @@ function isRepeat(later, earlier) {
   );
 }
 
-export function AskedQuestions({ asked, question }) {
-  const drawQuestion = ({ number, ask, answers, counts }) =>
+/** The answer by which a round is marked. Choosing another one corrects the points. */
+function RightAnswer(state, { id, answers, right, voted, is_poll: isPoll }) {
+  const options = [...answers.entries()];
+  if (isPoll === false) options.push([-1, "None: no points"]);
+  if (isPoll || !voted || !options.some(([choice]) => choice === right)) return null;
+  const form = `right-${id}`;
+  const onchange = ({ target }) => {
+    const chosen = Number(target.value);
+    target.value = right; // until the server has the new one, so that a lost request doesn't look saved
+    act(form, () => request("PUT", `/class/rounds/${id}/answer`, { right: chosen }));
+  };
+  return [
+    Field({ form, feedback: state, name: "right", label: "Right answer", value: right, options, onchange }),
+    Notice(state, form),
+  ];
+}
+
+/** @param {import("./state.js").State} state */
+export function AskedQuestions(state) {
+  const { asked, question } = state.seen;
+  const drawQuestion = (round) =>
     h(
       "li",
-      { key: number },
-      h("b", null, ask),
-      h("p", { class: "weak" }, answers.map((answer, index) => `${answer}: ${counts[index]}`).join(" · ")),
-      Action(`again-${number}`, "Ask again", () => request("POST", `/class/questions/${number}/again`)),
+      { key: round.id },
+      h("b", null, round.ask),
+      h("p", { class: "weak" }, round.answers.map((answer, index) => `${answer}: ${round.counts[index]}`).join(" · ")),
+      RightAnswer(state, round),
+      Action(`again-${round.number}`, "Ask again", () => request("POST", `/class/questions/${round.number}/again`)),
     );
   const isSuperseded = (round) => !round.voted && asked.some((other) => isRepeat(other, round));
   const closed = asked.filter((round) => round.id !== question?.id && !isSuperseded(round));

@@ -62,7 +62,7 @@ export function TeacherPage(state) {
   const setback = isRepeated || room.board ? "" : room.setback;
   const lesson = Lesson({ lesson_words: words, setback }, LessonControls(room));
   const present = [Conductor(state), room.question && OpenQuestion(state), lesson, room.guide && Guide(room.guide)];
-  const forms = [QuestionForm(state), AskedQuestions(room), LessonForm(state), FaultForm(state), BaitControls(state)];
+  const forms = [QuestionForm(state), AskedQuestions(state), LessonForm(state), FaultForm(state), BaitControls(state)];
   const entrance = [WaitingNames(state), Entrance(room)];
   const order = IS_ALONE ? BrowserCard(state) : [ClassCard(state), Controls(state), Participants(state)];
   if (!room.plan) {

@@ -1,8 +1,10 @@
 """A class of 0.8.0 or before keeps its answers, and its copies are recognised as one class."""
 
 import pytest
+from msgspec.structs import replace
 
 from app.run.classes.merging import merge
+from app.run.classes.rounds import Answer
 from app.run.classes.scoring import compute_scores
 from tests.helpers.class_records import build_member, build_question, build_record, name_votes
 
@@ -118,3 +120,24 @@ def test_a_quiz_that_was_open_on_two_computers_gets_the_votes_of_both():
     home = build_record("Eva", question=build_question(**OPEN, votes={0: 1}), sittings={"home": 1})
     merged = merge(school, home)
     assert name_votes(merged, *merged.rounds) == {"Ana": 0, "Eva": 1}
+
+
+def test_a_corrected_round_stays_apart_from_the_other_computers_round_of_that_question():
+    school = build_record("Ana", question=build_question(votes={0: 0}), sittings={"school": 1})
+    home = build_record("Ana", question=build_question(votes={0: 1}), sittings={"home": 1})
+    corrected = replace(school, rounds=(replace(school.rounds[0], right=1, revealed_ms=5),))
+    assert sorted(asked.count_votes() for asked in merge(corrected, home).rounds) == [[0, 1], [1, 0]]
+
+
+@pytest.mark.parametrize(
+    ("closed", "is_second_attempt"),
+    [(["forks 1", "forks 2"], True), (["forks 2", "forks 3"], False), (["forks 2", "keys 2"], False)],
+)
+def test_an_open_vote_is_a_second_attempt_only_if_the_class_has_never_gone_further(closed, is_second_attempt):
+    first_votes = {step: {"title": step, "verdicts": {0: True}, "right": 1} for step in closed}
+    parts = {"lesson": {"first_votes": first_votes, "vote": {"step": 2}}}
+    record = build_record("Ana", "Ben", parts=parts, lesson="today")
+    [first] = (asked for asked in record.steps if asked.step == "forks 2")
+    ben = record.students[1].id
+    repeat = replace(first, id="open", asked_ms=9, teaching="today", answers=(Answer(ben, 0),))
+    assert compute_scores([first, repeat]).points[ben] == (0 if is_second_attempt else 1)
