@@ -8,12 +8,16 @@ import pytest
 
 from app.run.faults.syntax import add_faults
 from chain.consensus.base import Finality
+from chain.consensus.file_loading import register
+from chain.consensus.protocol_file import ProtocolFile
 from chain.consensus.registry import PROTOCOLS
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation.joining import is_voted
 from chain.simulation.report import compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND
+from tests.chain.trace.schedules import read_source
+from tests.protocol_files import TUTORIAL
 
 pytestmark = pytest.mark.statistics
 
@@ -141,3 +145,21 @@ def test_the_time_until_finality_includes_an_outage(variant: str) -> None:
     canonical = [block for block in world.tree.iter_branch(world.get_canonical()) if block.height][::-1]
     assert [final_us / SECOND for final_us in compute_final_times(world, canonical)] == pytest.approx(observed_s, abs=1)
     assert measure_longest(observed_s) > 150
+
+
+@pytest.mark.parametrize(
+    ("name", "faults", "is_halted"),
+    [
+        ("round robin", (), False),
+        ("round robin", ("30s stop all for 1m",), False),  # its blocks might come at random times
+        ("round robin", ("30s stop all for 2m",), True),
+        ("simplex", (), False),
+        ("simplex", ("30s stop n00 for 1m",), False),
+        ("simplex", ("2m partition half",), True),
+    ],
+)
+def test_what_counts_as_a_halt_under_a_protocol_file(name: str, faults: tuple[str, ...], is_halted: bool) -> None:
+    source = TUTORIAL if name == "round robin" else read_source(name)
+    run = begin(register(ProtocolFile("mine.py", source)), *faults)
+    run.run_until(180 * SECOND)
+    assert [halt["of"] for halt in compute_verdict(run.world)["halts"]] == (["blocks"] if is_halted else [])

@@ -2,9 +2,15 @@
 
 import pytest
 
+from app.run.address_holders import Holders
+from app.run.payments.payment import read_payment
+from app.run.protocols.finality import get_promise
+from app.timeline.follow.captions import Captioner
+from app.timeline.follow.journey import build_journey
 from app.views.explorer.status import get_status
 from app.views.explorer.transaction_history import build_history
-from tests.helpers.payer import Payer
+from app.views.wallet.payment_history import explain_payment
+from tests.helpers.payer import PAYEE, Payer
 
 pytestmark = pytest.mark.statistics
 
@@ -29,3 +35,19 @@ def test_confirmations_by_too_few_signers_make_nothing_final():
     payer.run_until(lambda: payer.view(payment).state == "final", 900)
     payer.run(5)
     assert is_shown_as_final(payer, payment)
+
+
+def test_the_wallet_and_the_journey_stop_counting_once_the_depth_has_passed_without_finality():
+    payer = Payer("proof-of-authority", "consensus.variant=aura")
+    world = payer.world
+    payer.stop(6)
+    payment = payer.send()
+    for confirmations, advice in (3, "wait for 4 more blocks"), (9, "wait until it is final"):
+        payer.run_until(lambda wanted=confirmations: payer.view(payment).confirmations == wanted, 900)
+        view = payer.view(payment)
+        assert advice in str(explain_payment(read_payment(view, PAYEE), Holders(world), get_promise(world)))
+    payer.start(6)
+    payer.run(1)
+    caption = Captioner(world, Holders(world), build_journey(world, view.submission, world.now_us)).build()
+    assert caption.title == "9 confirmations"
+    assert "depth" not in [gauge.label for gauge in caption.gauges]
