@@ -24,8 +24,8 @@ ADVICE: Final[Mapping[str, str]] = MappingProxyType(
         "faucet/busy": "wait until some of its payments are in blocks",
         "access/send": f"press {name_keys('go.access', 'access.own')}, to allow your accounts to send; it takes effect "
         "with one of the next blocks. Then send again",
-        "ledger/balance": f"send less (max sends everything), or press {name_keys('go.wallet', 'wallet.faucet')}, for "
-        "coins from the faucet (in a field, esc first)",
+        "ledger/balance": "send less (max allows for the fee), or press "
+        f"{name_keys('go.wallet', 'wallet.faucet')}, for coins from the faucet (in a field, esc first)",
         "ledger/locked": "wait until that time: the account is locked before it",
         "ledger/nonce": "send it again: the wallet then uses the next nonce",
         "ledger/fee-cap": "choose a higher fee: fast",

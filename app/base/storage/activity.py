@@ -1,8 +1,8 @@
 """What was done in a saved run, for its name and for lists: ``3 payments, 1 attack``."""
 
 from collections import Counter
-from collections.abc import Mapping
-from typing import Any, Final
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -18,26 +18,47 @@ _CALL: Final = 4
 _TOKEN_TRANSFER: Final = bytes.fromhex("a9059cbb")
 
 
-def name_saved_command(command: Mapping[str, Any]) -> str:
-    """Return the noun for a command of a save. Raises KeyError or TypeError if it is damaged."""
-    if command["command"] == "submit-transaction":
-        return "payment" if _is_payment(command["transaction"]) else "transaction"
-    return _NOUNS.get(command["command"], "change")
+class SavedCommand(NamedTuple):
+    """A command of a save, with its noun."""
+
+    noun: str
+    command: Mapping[str, Any]
+    replaced: Mapping[str, Any] | None = None
+    """The previous payment with the same sender and nonce, which this one may speed up or cancel."""
 
 
-def _is_payment(transaction: object) -> bool:
-    """Return whether a transaction is known to pay coins or tokens.
+def name_saved_commands(commands: Iterable[Mapping[str, Any]]) -> Iterator[SavedCommand]:
+    """Yield each command of a save with its noun. Raises KeyError or TypeError if one is damaged."""
+    latest_payments: dict[str, Mapping[str, Any]] = {}
+    for command in commands:
+        if command["command"] != "submit-transaction":
+            yield SavedCommand(_NOUNS.get(command["command"], "change"), command)
+        elif identity := _identify_payment(command["transaction"]):
+            yield SavedCommand("payment", command, latest_payments.get(identity))
+            latest_payments[identity] = command
+        else:
+            yield SavedCommand("transaction", command)
 
-    This only glances at its action, since decoding all transactions would make a list of saves slow.
+
+def _identify_payment(transaction: object) -> str:
+    """Return the sender and nonce of a transaction that is known to pay coins or tokens, or else an empty string.
+
+    This only glances at its fields, since decoding all transactions would make a list of saves slow.
     """
     try:
-        signed = msgspec.msgpack.decode(msgspec.convert(transaction, bytes))
+        match msgspec.msgpack.decode(msgspec.convert(transaction, bytes)):
+            case [[_, authority, nonce, *_, action], _] if _is_payment(action):
+                return repr((authority, nonce))
     except (msgspec.DecodeError, ValueError, RecursionError):  # such as one in Ethereum's format
-        return False
-    match signed:
-        case [[*_, [tag, _, _, bytes(data)]], _] if tag == _CALL:
+        pass
+    return ""
+
+
+def _is_payment(action: object) -> bool:
+    match action:
+        case [tag, _, _, bytes(data)] if tag == _CALL:
             return data.startswith(_TOKEN_TRANSFER)
-        case [[*_, [tag, *_]], _]:
+        case [tag, *_]:
             return tag in (_TRANSFER, _BATCH)
     return False
 
@@ -45,7 +66,8 @@ def _is_payment(transaction: object) -> bool:
 def describe_activity(document: Mapping[str, Any]) -> str | None:
     """Return what was done in a run. None if nothing was, or the run is damaged."""
     try:
-        counts = Counter(name_saved_command(entry["command"]) for entry in document["commands"])
+        commands = name_saved_commands(entry["command"] for entry in document["commands"])
+        counts = Counter(saved.noun for saved in commands if saved.replaced is None)
         counts["bookmark"] = len(document["bookmarks"])
     except (KeyError, TypeError):
         return None

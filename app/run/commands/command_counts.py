@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from app.base.formatting import plural
-from app.base.storage.activity import name_saved_command
+from app.base.storage.activity import name_saved_commands
 
 CHANGES: Final = {"partition": "split", "heal": "healing", "mine-block": "mined block"}
 """The changes that have a word of their own here, by the names of their commands."""
@@ -13,7 +13,8 @@ CHANGES: Final = {"partition": "split", "heal": "healing", "mine-block": "mined 
 
 def count_commands(commands: Iterable[Mapping[str, Any]], bookmarks: int = 0) -> str:
     """Return how many of a save's commands there are of each kind, and how many bookmarks. Empty if there are none."""
-    nouns = (CHANGES.get(command["command"]) or name_saved_command(command) for command in commands)
+    distinct = (saved for saved in name_saved_commands(commands) if saved.replaced is None)
+    nouns = (CHANGES.get(saved.command["command"], saved.noun) for saved in distinct)
     counts = Counter(nouns) + Counter(bookmark=bookmarks)
     return join_parts([_count(number, noun) for noun, number in counts.items()])
 

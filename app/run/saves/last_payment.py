@@ -1,32 +1,49 @@
 """The last payment that was signed in a saved run. It tells similar futures apart without replaying them."""
 
+from collections.abc import Mapping
 from contextlib import suppress
+from typing import Any
 
 import msgspec
 
 from app.base.formatting import format_coins, plural
-from app.base.storage.activity import name_saved_command
+from app.base.storage.activity import SavedCommand, name_saved_commands
 from app.base.storage.saves import SaveDocument
 from app.run.address_holders import Holders
 from app.run.blocks.movements import read_transfer
 from app.run.names import name_time
 from chain.errors import ChainroomError
 from chain.ledger.actions import Action
-from chain.ledger.transaction import decode_transaction
+from chain.ledger.transaction import SignedTransaction, decode_transaction
 
 
 def describe_last_payment(document: SaveDocument, holders: Holders | None) -> str:
     """Return when it was signed, and with the ``holders`` of the run's network also what it pays. Empty without one."""
-    payments = (entry for entry in reversed(document["commands"]) if name_saved_command(entry["command"]) == "payment")
-    entry = next(payments, None)
-    if entry is None:
+    entries = document["commands"]
+    named = zip(entries, name_saved_commands(entry["command"] for entry in entries), strict=True)
+    payments = [(entry["time_us"], saved) for entry, saved in named if saved.noun == "payment"]
+    if not payments:
         return ""
-    signed_at = f"signed at {name_time(entry['time_us'])}"
+    time_us, last = payments[-1]
+    signed_at = f"signed at {name_time(time_us)}"
     if holders is not None:
         with suppress(ChainroomError):  # a run also records commands that were refused as malformed
-            signed = decode_transaction(msgspec.convert(entry["command"]["transaction"], bytes))
-            return f"last payment: {_describe_action(signed.transaction.action, holders)}, {signed_at}"
+            return f"last payment: {_describe_payment(last, holders)}, {signed_at}"
     return f"last payment {signed_at}"
+
+
+def _decode(command: Mapping[str, Any]) -> SignedTransaction:
+    return decode_transaction(msgspec.convert(command["transaction"], bytes))
+
+
+def _describe_payment(saved: SavedCommand, holders: Holders) -> str:
+    signed = _decode(saved.command)
+    action = signed.transaction.action
+    original = _decode(saved.replaced or saved.command).transaction.action
+    is_to_self = [payment.recipient for payment in action.get_payments()] == [signed.sender]
+    if is_to_self and action != original:  # only a replay could tell which of the two got into a block
+        return f"an attempt to cancel {_describe_action(original, holders)}"
+    return _describe_action(action, holders)
 
 
 def _describe_action(action: Action, holders: Holders) -> str:

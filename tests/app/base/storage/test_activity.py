@@ -16,8 +16,12 @@ from chain.simulation.signer import Signer
 OTHER = bytes(range(20))
 
 
-def sign(action):
-    return encode_transaction(Signer(b"k" * 32).sign(1, 0, action, 10, 1, 100_000))
+def sign(action, nonce=0, key=b"k", tip=1):
+    return encode_transaction(Signer(key * 32).sign(1, nonce, action, 10, tip, 100_000))
+
+
+def build_command(transaction):
+    return json.loads(msgspec.json.encode(SubmitTransaction(0, transaction)))
 
 
 @pytest.mark.parametrize(
@@ -34,6 +38,14 @@ def sign(action):
     ],
 )
 def test_only_a_transfer_of_coins_or_tokens_is_called_a_payment(transaction, noun):
-    command = json.loads(msgspec.json.encode(SubmitTransaction(0, transaction)))
+    command = build_command(transaction)
     assert describe_activity({"commands": [{"command": command}], "bookmarks": []}) == f"1 {noun}"
-    assert count_commands([command, {"command": "partition"}, command]) == f"2 {noun}s and a split"
+    assert count_commands([command, {"command": "partition"}]) == f"a {noun} and a split"
+
+
+@pytest.mark.parametrize(("change", "count"), [({"tip": 2}, 2), ({"nonce": 2}, 3), ({"key": b"j"}, 3)])
+def test_payments_with_the_same_sender_and_nonce_count_once(change, count):
+    rent = Transfer(OTHER, 5)
+    commands = [*map(build_command, (sign(rent), sign(rent, nonce=1), sign(rent, **change)))]
+    document = {"commands": [{"command": command} for command in commands], "bookmarks": []}
+    assert describe_activity(document) == count_commands(commands) == f"{count} payments"

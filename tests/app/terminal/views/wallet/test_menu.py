@@ -553,6 +553,18 @@ async def test_a_label_survives_speeding_up_and_cancelling(home: Path) -> None:
         assert labels == ["", "rent", "rent", "rent", ""]
 
 
+async def test_the_list_of_runs_counts_a_replaced_payment_once_and_names_its_cancellation(home: Path) -> None:
+    async with play_with_coins(home, (120, 36)) as player:
+        await player.pay("Omar", "10")
+        await player.sign()
+        for key in "ux":
+            await player.press("home", key)
+            await player.expect(ReviewDialog)
+            await player.sign()
+        await player.press(*in_menu("Futures"))
+        await player.see("1 payment", "last payment: an attempt to cancel 10 CR")
+
+
 async def test_the_clock_does_not_run_past_a_scheduled_payment(home: Path) -> None:
     async with play_with_coins(home) as player:
         session = player.session
