@@ -288,7 +288,7 @@ def dev(
     **given: Any,
 ) -> None:
     """Run a development chain for Ethereum's tools, with Anvil's flags. Pass "last" to resume the previous chain."""
-    from app.base.storage.saves import LAST
+    from app.base.storage.save_names import LAST
     from app.cli.serve import write_log
     from app.cli.served_run import ServeRequest, open_served
     from app.cli.sources import is_scenario

@@ -9,7 +9,8 @@ import msgspec
 
 from app.base.formatting import format_amount, plural
 from app.base.storage.errors import ExistingFile
-from app.base.storage.saves import check_name, make_identity
+from app.base.storage.save_names import check_name
+from app.base.storage.saves import make_identity
 from app.cli.base import (
     fault_option,
     force_option,

@@ -141,7 +141,7 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
     elif (suffix := target.suffix.lower()) in FORMATS:
         from pkgutil import resolve_name
 
-        from app.base.storage.saves import LAST
+        from app.base.storage.save_names import LAST
         from app.cli.sources import read_save
         from app.run.csv_export import write_csv
         from app.run.destroying import Request, write_file

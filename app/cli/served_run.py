@@ -12,7 +12,8 @@ from msgspec.structs import replace
 from app.base.formatting import format_clock, plural
 from app.base.storage.errors import StorageError
 from app.base.storage.installation import name_command
-from app.base.storage.saves import LAST, SaveDocument, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import SaveDocument, Saves
 from app.cli.base import note
 from app.cli.idle_keys import note_events, note_idle_keys
 from app.cli.protocol_files import leave_out_files

@@ -21,7 +21,8 @@ from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import has_suffix, remove_suffix
 from app.base.storage.installation import name_program
 from app.base.storage.paths import get_shipped_scenarios
-from app.base.storage.saves import BEFORE, LAST, SaveDocument, Saves, check_name, read_save_file
+from app.base.storage.save_names import BEFORE, LAST, check_name
+from app.base.storage.saves import SaveDocument, Saves, read_save_file
 from app.base.storage.texts import read_text
 from app.cli.base import PROTOCOL_KEY, note, open_saves, show_progress
 from app.cli.idle_keys import note_events, note_file_keys, note_idle_keys

@@ -22,7 +22,7 @@ from app.base.storage.database import Notice
 from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import find_name, has_suffix, name_files, remove_suffix
 from app.base.storage.paths import get_home, get_shipped_lessons
-from app.base.storage.saves import fit_name
+from app.base.storage.save_names import fit_name
 from app.base.storage.texts import read_text
 from app.course import editions
 from app.course.lesson import Lesson

@@ -11,7 +11,8 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from app.base.storage.saves import NAME_LIMIT, SaveDocument, fit_name
+from app.base.storage.save_names import NAME_LIMIT, fit_name
+from app.base.storage.saves import SaveDocument
 from app.course.lesson import Lesson, choose_rules, roll_lesson
 from app.course.students import OF, find_student_in_title, read_student
 from app.run.actions.language import parse_actions

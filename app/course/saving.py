@@ -6,7 +6,8 @@ from itertools import chain, count
 import msgspec
 
 from app.base.storage.errors import DamagedFile, NewerFile
-from app.base.storage.saves import SUFFIX, SaveDocument, Saves
+from app.base.storage.save_names import SUFFIX
+from app.base.storage.saves import SaveDocument, Saves
 from app.course.editions import get_edition
 from app.course.history import add_misses, gather_attempt, is_ahead, read_attempts, read_saved_records, replace_records
 from app.course.lesson import Lesson

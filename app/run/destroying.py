@@ -20,7 +20,8 @@ from app.base.storage.database import (
     log_notice,
 )
 from app.base.storage.errors import MissingFile, StorageError
-from app.base.storage.saves import LAST, SUFFIX, SaveDocument, SaveEntry, Saves
+from app.base.storage.save_names import LAST, SUFFIX
+from app.base.storage.saves import SaveDocument, SaveEntry, Saves
 from app.run.work import contains, holds_work
 from chain.errors import ChainroomError
 from chain.replay import read

@@ -14,7 +14,8 @@ from typing import Annotated, Final, NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from app.base.storage.saves import SaveDocument, fit_name, is_automatic_name, make_identity
+from app.base.storage.save_names import fit_name, is_automatic_name
+from app.base.storage.saves import SaveDocument, make_identity
 from chain.scenario import find_kind
 
 TAG: Final = "tag"

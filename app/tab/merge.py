@@ -22,7 +22,8 @@ from app.base.storage.errors import StorageError
 from app.base.storage.file_names import has_suffix, remove_suffix
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_home, get_saves, get_settings_file, get_wallet_file
-from app.base.storage.saves import LAST, NAME_LIMIT, RECORD_NAME, SUFFIX, Saves, fit_name
+from app.base.storage.save_names import LAST, NAME_LIMIT, SUFFIX, fit_name
+from app.base.storage.saves import RECORD_NAME, Saves
 from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings
 from app.base.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
 from app.run.contracts import own_contracts

@@ -14,7 +14,7 @@ from app.base.crash_report import OUT_OF_MEMORY
 from app.base.formatting import format_clock
 from app.base.models import WorkView
 from app.base.storage.errors import StorageError
-from app.base.storage.saves import LAST
+from app.base.storage.save_names import LAST
 from app.run.blocks.index import get_index
 from app.run.names import name_run
 from app.run.new_run import warn_of_line

@@ -2,7 +2,8 @@
 
 from dataclasses import dataclass
 
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.course.catalogue import find_own_lessons
 from app.course.history import SavedAttempt, find_furthest, read_attempts, read_history
 from app.course.runs import get_student

@@ -11,7 +11,7 @@ import pytest
 from click.testing import CliRunner
 
 from app.base.storage.paths import get_saves
-from app.base.storage.saves import LAST
+from app.base.storage.save_names import LAST
 from app.cli.root import cli
 from app.server.authentication import Authenticator, read_secret
 from tests.helpers.class_home import ClassHome

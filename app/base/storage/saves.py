@@ -1,9 +1,8 @@
 """Saved runs, one file per run.
 
-``chain.replay`` defines the content (scenario, seed, commands, digests), which is an opaque JSON object here. Names are
-restricted so that none can refer to another directory. Packaged runs are read-only, and a user's run with the same name
-takes precedence. Saves contain signed transactions and public addresses but no keys or phrases, so they are not
-encrypted.
+``chain.replay`` defines the content (scenario, seed, commands, digests), which is an opaque JSON object here. For
+names, see save_names.py. Packaged runs are read-only, and a user's run with the same name takes precedence. Saves
+contain signed transactions and public addresses but no keys or phrases, so they are not encrypted.
 
 A file that was copied into the folder may have any name. It is listed under the nearest valid one, and is renamed to
 that only when the program changes it.
@@ -26,7 +25,6 @@ from datetime import UTC, datetime
 from itertools import chain, count
 from pathlib import Path
 from typing import Any, NamedTuple
-from urllib.parse import unquote
 
 from tinydb import TinyDB
 
@@ -59,6 +57,20 @@ from app.base.storage.database import (
 from app.base.storage.errors import ChangedFile, DamagedFile, ExistingFile, MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import choose_free, find_name, list_files, remove_suffix
 from app.base.storage.installation import name_program
+from app.base.storage.save_names import (
+    BEFORE,
+    FUTURE,
+    LAST,
+    NAME_LIMIT,
+    SUFFIX,
+    build_stem,
+    check_name,
+    fit_name,
+    is_automatic_name,
+    is_left,
+    is_name,
+    name_file,
+)
 from chain.errors import InvalidInput
 
 SaveDocument = dict[str, Any]
@@ -66,12 +78,6 @@ SaveDocument = dict[str, Any]
 
 _TABLE = "run"
 SAVE = FileKind("save", format=1, bare=("chainroom-run", _TABLE))
-SUFFIX = ".json"
-NAME_LIMIT = 64
-LAST = "last"
-"""Name of the most recently open run."""
-BEFORE = "before"
-"""Alias for the latest replaced run, unless a save has this name."""
 IMPORT_LIMIT_BYTES = LIMIT_BYTES
 CLASS_TABLE = "class"
 """Table of an exported class that holds its encrypted keys. It is never copied into a save."""
@@ -82,18 +88,9 @@ _STAMP_TABLE = "saved"
 _IDENTITY_BYTES = 8
 _IDENTITY = re.compile(r"[0-9a-f]{16}")
 _LATEST_S = 2**34  # a time that every system can convert
-_LEFT_AT = re.compile(r" (\d{4}-\d\d-\d\d \d\d\.\d\d( \d+)?$|\d\d? [A-Z][a-z]{2}( \d\d\.\d\d( \d+)?)?, )")
-"""The time in the names of replaced runs, at which they were left."""
-_DONE = re.compile(r"\d.*|only.*|")
-"""What follows that time. A long name is cut off."""
 _SET_ASIDE = f"{LAST}{SUFFIX}.unreadable-"
 """How a last run is renamed that a release can't read. Another release may."""
-_STEM_LIMIT = NAME_LIMIT - 24
-FUTURE = " future "
-"""Stands before the number in the names of futures that were left."""
-_RESERVED = {"con", "prn", "aux", "nul", *(f"{port}{number}" for port in ("com", "lpt") for number in range(10))}
 _TAKEN = "a save of this name exists already; it was not overwritten"
-_ALLOWED = f"1 to {NAME_LIMIT} letters, digits, spaces, '-', '_', ',' or '.', beginning with a letter or digit"
 
 
 class SaveEntry(NamedTuple):
@@ -134,26 +131,6 @@ class SaveEntry(NamedTuple):
         return self.path, self.identity, self.document, self.size_bytes, self.changed_at
 
 
-def check_name(name: str) -> str:
-    """Return the normalized name of a save. Raises InvalidInput if it is not a safe file name."""
-    name = unicodedata.normalize("NFC", name).removesuffix(SUFFIX)
-    is_plain = all(letter.isalnum() or letter in " -_.," for letter in name)
-    is_short = len(name) <= NAME_LIMIT and len(name.encode("utf-8", "replace")) <= 3 * NAME_LIMIT
-    if not (name and is_plain and is_short and name[0].isalnum() and name[-1] not in " .,"):
-        raise InvalidInput("name of a save", name, _ALLOWED)
-    if name.partition(".")[0].lower() in _RESERVED:
-        raise InvalidInput("name of a save", name, "any name that is not reserved by an operating system")
-    return name
-
-
-def check_lasting_name(name: str) -> str:
-    """Like ``check_name``, for a save that the next run must not replace."""
-    name = check_name(name)
-    if name == LAST:
-        raise ExistingFile(f"“{LAST}” always means the last run. Choose another name.")
-    return name
-
-
 def is_record_file(path: Path) -> bool:
     """Return whether a file among the saves, or its backup, is a class's record. A save may have a similar name."""
     if not RECORD_NAME.fullmatch(path.stem):
@@ -162,48 +139,9 @@ def is_record_file(path: Path) -> bool:
     return present is not None and not _holds_run(present)
 
 
-def fit_name(text: str) -> str:
-    """Return the valid name of a save that is nearest to any text: ``Ana's run (1)`` becomes ``Anas run 1``."""
-    if _is_name(text):
-        return text
-    letters = unicodedata.normalize("NFC", unquote(text))
-    letters = "".join(letter for letter in letters if letter not in "'’" and unicodedata.category(letter)[0] != "M")
-    words = re.findall(r"[\w,.-]+", letters.replace(SUFFIX, " json"))
-    name = " ".join(words).lstrip(" -_.,") or "run"
-    if name.partition(".")[0].lower().rstrip(" ,") in _RESERVED:
-        name = f"run {name}"
-    name = name[:NAME_LIMIT].encode()[: 3 * NAME_LIMIT - 8].decode(errors="ignore")  # with room for a number
-    return unicodedata.normalize("NFC", name).rstrip(" .,")
-
-
-def name_file(path: Path) -> str:
-    """Return the name of a save that is nearest to that of a file."""
-    return fit_name(remove_suffix(path.name, SUFFIX))
-
-
 def make_identity() -> str:
     """Return the identity for a new save."""
     return os.urandom(_IDENTITY_BYTES).hex()
-
-
-def is_left(name: str) -> bool:
-    """Return whether a save has the name of a replaced run."""
-    return _LEFT_AT.search(name) is not None
-
-
-def is_automatic_name(name: str, scenario: object) -> bool:
-    """Return whether the program could have given a run this name. Earlier releases recorded nothing else."""
-    found = _LEFT_AT.search(name) or re.search(rf"{FUTURE}\d+$", name)
-    if found is None or not _DONE.fullmatch(name[found.end() :]):
-        return False
-    stem = name[: found.start()]  # it may begin with the name of a class
-    return stem == build_stem(stem) and (stem.endswith(build_stem(scenario)) or len(stem) == _STEM_LIMIT)
-
-
-def build_stem(scenario: object) -> str:
-    """Return a scenario's name in a form that save names can begin with."""
-    plain = "".join(letter if letter.isalnum() or letter in "-_" else "-" for letter in str(scenario))
-    return plain.strip("-_")[:_STEM_LIMIT] or "run"
 
 
 def read_save_file(path: Path, limit_bytes: int = IMPORT_LIMIT_BYTES) -> SaveDocument:
@@ -532,7 +470,7 @@ class Saves:
 
     def _find(self, typed: str) -> _SaveFile:
         """Return the save with a name, or with a file of that name."""
-        if _is_name(typed) and os.path.lexists(self._get_path(typed)):  # spares listing the folder
+        if is_name(typed) and os.path.lexists(self._get_path(typed)):  # spares listing the folder
             _check_is_no_record(self._get_path(typed))
             return _SaveFile(typed, self._get_path(typed))
         own = _name_saves(self.directory)
@@ -562,7 +500,7 @@ def _name_saves(directory: Path) -> dict[str, Path]:
     records = {*filter(is_record_file, listed)}
     paths = [path for path in listed if path not in records]
     reserved = [LAST, BEFORE, *(path.stem for path in records)]
-    files = {path.stem: path for path in paths if path.suffix == SUFFIX and _is_name(path.stem)}
+    files = {path.stem: path for path in paths if path.suffix == SUFFIX and is_name(path.stem)}
     for path in sorted({*paths} - {*files.values()}):
         files[choose_free(name_file(path), [*reserved, *files], NAME_LIMIT)] = path
     for path in filter(_holds_run, sorted(directory.glob(f"{_SET_ASIDE}*[0-9]"))):
@@ -604,13 +542,6 @@ def _is_protected(path: Path) -> bool:
 
 def _get_position(entry: SaveEntry) -> tuple[bool, str, str]:
     return entry.is_shipped, entry.name.lower(), entry.name
-
-
-def _is_name(text: str) -> bool:
-    try:
-        return check_name(text) == text
-    except InvalidInput:
-        return False
 
 
 def _is_same(saved: SaveDocument | None, document: SaveDocument) -> bool:

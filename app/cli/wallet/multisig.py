@@ -7,7 +7,7 @@ import click
 
 from app.base.formatting import format_coins, parse_time, read_amount
 from app.base.storage.atomic import write_new
-from app.base.storage.saves import LAST
+from app.base.storage.save_names import LAST
 from app.base.storage.texts import read_text
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options

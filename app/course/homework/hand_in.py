@@ -4,7 +4,8 @@ import io
 import zipfile
 
 from app.base.storage.errors import MissingFile
-from app.base.storage.saves import SUFFIX, Saves
+from app.base.storage.save_names import SUFFIX
+from app.base.storage.saves import Saves
 from app.course.history import gather_attempt, read_attempts
 from app.course.runs import build_file_name
 from app.course.sets import LessonSet, resume_set

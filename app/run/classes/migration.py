@@ -15,7 +15,8 @@ from msgspec.structs import replace
 from app.base.formatting import plural
 from app.base.storage.database import Notice
 from app.base.storage.errors import StorageBusy, StorageError
-from app.base.storage.saves import LAST, SaveDocument, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import SaveDocument, Saves
 from app.run.classes.merging import merge
 from app.run.classes.poll_voters import PollVoters, Voters
 from app.run.classes.record import (

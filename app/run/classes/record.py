@@ -22,7 +22,8 @@ from app.base.storage.database import (
     write_tables,
 )
 from app.base.storage.errors import DamagedFile, StorageBusy, StorageError
-from app.base.storage.saves import SUFFIX, Saves, is_record_file
+from app.base.storage.save_names import SUFFIX
+from app.base.storage.saves import Saves, is_record_file
 from app.run.classes.rounds import Round
 from app.run.classes.scoring import sort_rounds
 from app.run.classes.students import Student

@@ -18,7 +18,8 @@ from app.base.storage.database import backup_of, get_lock_path
 from app.base.storage.errors import StorageError
 from app.base.storage.file_names import list_files
 from app.base.storage.paths import get_saves
-from app.base.storage.saves import SUFFIX, SaveDocument, Saves, is_left
+from app.base.storage.save_names import SUFFIX, is_left
+from app.base.storage.saves import SaveDocument, Saves
 from app.run.classes.migration import find_class_of
 from app.run.classes.record import read_records
 from app.run.destroying import erase_file

@@ -24,7 +24,8 @@ from app.base.storage.database import Tables, set_aside
 from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
 from app.base.storage.import_export import read_path
 from app.base.storage.installation import name_command, name_program
-from app.base.storage.saves import LAST, SaveDocument, Saves, is_left, read_save_file
+from app.base.storage.save_names import LAST, is_left
+from app.base.storage.saves import SaveDocument, Saves, read_save_file
 from app.run.bookmarks import Bookmarks
 from app.run.classes.links import link_class
 from app.run.classes.record import find_record

@@ -10,7 +10,8 @@ from math import inf
 
 from msgspec.structs import replace
 
-from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import SaveDocument, SaveEntry, Saves
 from app.run.classes.migration import find_class_of, is_unknown, migrate
 from app.run.classes.record import ClassRecord, read_records
 from app.run.names import Origin, add_number, choose_name

@@ -16,17 +16,8 @@ from msgspec.structs import replace
 
 from app.base.storage.errors import ExistingFile, StorageError
 from app.base.storage.file_names import choose_free
-from app.base.storage.saves import (
-    BEFORE,
-    LAST,
-    NAME_LIMIT,
-    SaveDocument,
-    SaveEntry,
-    Saves,
-    check_lasting_name,
-    fit_name,
-    name_file,
-)
+from app.base.storage.save_names import BEFORE, LAST, NAME_LIMIT, check_lasting_name, fit_name, name_file
+from app.base.storage.saves import SaveDocument, SaveEntry, Saves
 from app.run.destroying import Request, replace_save
 from app.run.saves.journal import list_pauses
 from app.run.saves.starting import read_scheduled, record_session

@@ -6,7 +6,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from app.base.storage.errors import ChangedFile, DamagedFile, NewerFile, StorageError
-from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import SaveDocument, SaveEntry, Saves
 from app.run.tag import RunTag, find_tag, holds_lesson, read_tag
 from app.run.work import contains, continues
 from chain.errors import InvalidReplay

@@ -9,7 +9,8 @@ from contextlib import contextmanager, suppress
 from msgspec.structs import replace
 
 from app.base.storage.errors import ChangedFile, ExistingFile
-from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves, check_lasting_name
+from app.base.storage.save_names import LAST, check_lasting_name
+from app.base.storage.saves import SaveDocument, SaveEntry, Saves
 from app.run.destroying import NOT_DELETED, Remains, replace_save
 from app.run.saves.erasing import erase_save
 from app.run.saves.last_run import choose_own

@@ -12,16 +12,8 @@ from msgspec.structs import replace
 
 from app.base.storage.database import Tables
 from app.base.storage.errors import StorageError
-from app.base.storage.saves import (
-    LAST,
-    SaveDocument,
-    Saves,
-    check_name,
-    get_other_tables,
-    make_identity,
-    open_save_file,
-    read_save_file,
-)
+from app.base.storage.save_names import LAST, check_name
+from app.base.storage.saves import SaveDocument, Saves, get_other_tables, make_identity, open_save_file, read_save_file
 from app.run.classes.merging import includes, is_later, take_maxima, unite
 from app.run.classes.migration import find_class_of, is_migrated, migrate, read_carried
 from app.run.classes.record import ClassRecord, check_is_free, find_record, hold_class, read_held_record, write_record

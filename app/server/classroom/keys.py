@@ -19,7 +19,8 @@ from app.base.storage.database import FileKind, Notice, change_database, get_doc
 from app.base.storage.errors import DamagedFile, WrongPassword
 from app.base.storage.passwords import check_password
 from app.base.storage.paths import get_home
-from app.base.storage.saves import CLASS_TABLE, NAME_LIMIT, SaveDocument, Saves, check_name, open_save_file
+from app.base.storage.save_names import NAME_LIMIT, check_name
+from app.base.storage.saves import CLASS_TABLE, SaveDocument, Saves, open_save_file
 from app.run.classes.record import ClassRecord
 from app.run.saves.saved_classes import find_network, find_run
 from app.run.saves.states import list_states, read_run

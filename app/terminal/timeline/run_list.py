@@ -15,7 +15,8 @@ from app.base.short_names import shorten_name
 from app.base.storage.errors import ChangedFile
 from app.base.storage.file_names import has_suffix
 from app.base.storage.import_export import read_path, read_text
-from app.base.storage.saves import SUFFIX, SaveEntry, check_name
+from app.base.storage.save_names import SUFFIX, check_name
+from app.base.storage.saves import SaveEntry
 from app.base.text import clean, fit
 from app.run.names import name_time
 from app.run.saves.run_list import CLASS, OPEN, RunList, find_run_key

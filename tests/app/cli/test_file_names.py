@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from app.base.storage.saves import Saves, check_name
+from app.base.storage.save_names import check_name
+from app.base.storage.saves import Saves
 from app.course.catalogue import COURSE, find_lesson_of
 from app.course.homework.links import read_set
 from app.course.runs import build_start, get_save_name

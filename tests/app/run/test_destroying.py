@@ -7,7 +7,8 @@ import pytest
 
 from app.base.models import ExperimentResult
 from app.base.storage.errors import ExistingFile
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.run.destroying import Remains, Request, WouldLoseWork, remove_journal, remove_save, replace_save, write_file
 from app.run.saves.journal import Journal
 from app.run.saves.last_run import build_document, continue_run, keep_run, open_source, save_killed

@@ -12,7 +12,7 @@ from click.testing import CliRunner
 
 from app.base.storage import encryption
 from app.base.storage.paths import get_saves
-from app.base.storage.saves import LAST
+from app.base.storage.save_names import LAST
 from app.cli.root import cli
 from app.course.saving import save_lesson
 from app.run.classes.record import ClassIsOpen, get_path, read_records, write_record

@@ -10,7 +10,8 @@ import pytest
 from app.base.storage.archives import UnreadableArchive
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.base.storage.settings import Settings
 from app.base.storage.wallet_files import choose_path, list_wallets
 from app.run.contracts.own_contracts import read_own, write_own

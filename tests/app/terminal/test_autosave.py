@@ -10,7 +10,8 @@ import pytest
 from textual import events
 from textual.widgets import Input
 
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.run.saves import last_run
 from app.run.saves.journal import Journal
 from app.run.saves.run_list import RunList

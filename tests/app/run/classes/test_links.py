@@ -2,7 +2,8 @@
 
 import pytest
 
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.run.classes.links import find_class, join_class, link_class
 from app.run.classes.migration import migrate
 from app.run.classes.record import hold_class, write_record

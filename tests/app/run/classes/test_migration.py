@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.run.classes.migration import migrate
 from app.run.classes.record import hold_class, read_records

@@ -2,7 +2,8 @@
 
 import pytest
 
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.run.classes.links import join_class
 from app.run.classes.merging import is_later
 from app.run.classes.migration import find_class_of, is_unknown, migrate, read_carried

@@ -8,7 +8,8 @@ import pytest
 from app.base.storage.database import LIMIT_BYTES
 from app.base.storage.errors import DamagedFile
 from app.base.storage.paths import get_shipped_scenarios
-from app.base.storage.saves import BEFORE, LAST, Saves
+from app.base.storage.save_names import BEFORE, LAST
+from app.base.storage.saves import Saves
 from app.run.saves import last_run
 from app.run.saves.last_run import build_document, continue_run, keep_run, open_session
 from app.run.saves.starting import read_shipped_scenario

@@ -6,7 +6,8 @@ import pytest
 from click.testing import CliRunner
 
 from app.base.storage.paths import get_saves
-from app.base.storage.saves import LAST, Saves, is_automatic_name
+from app.base.storage.save_names import LAST, is_automatic_name
+from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.cli.sources import read_scenario
 from app.course.history import read_attempts

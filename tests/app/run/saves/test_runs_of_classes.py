@@ -1,6 +1,7 @@
 """A class doesn't go on unasked in an older run, nor in that of another class."""
 
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.run.classes.links import join_class
 from app.run.classes.record import write_record
 from app.run.saves.last_run import build_document

@@ -17,7 +17,8 @@ from msgspec.structs import replace
 
 from app.base.storage.errors import ExistingFile
 from app.base.storage.paths import get_saves, get_shipped_saves
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.cli.served_run import ServeRequest, open_served
 from app.cli.sources import link_source

@@ -11,7 +11,8 @@ from click.testing import CliRunner
 
 from app.base.storage.errors import ChangedFile, ExistingFile
 from app.base.storage.paths import get_saves
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.run.classes.record import list_record_files
 from app.run.saves.last_run import build_document, continue_document, keep_run

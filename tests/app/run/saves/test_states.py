@@ -1,6 +1,7 @@
 """Which state of a run is the earlier one, and where the own run goes on."""
 
-from app.base.storage.saves import LAST, Saves
+from app.base.storage.save_names import LAST
+from app.base.storage.saves import Saves
 from app.run.saves.last_run import build_document, open_source
 from app.run.saves.starting import OWN, Source, build_session
 from app.run.saves.states import is_earlier

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from textual import events
 
 from app.base.storage.paths import get_cache
-from app.base.storage.saves import LAST
+from app.base.storage.save_names import LAST
 from app.course.catalogue import find_lesson
 from app.run.saves import last_run
 from app.run.saves.starting import LIVE, Source

@@ -1,0 +1,96 @@
+"""The names of saves: which are valid, which are reserved, and which the program gives by itself.
+
+A valid name is a safe file name on every system, and can't refer to another directory.
+"""
+
+import re
+import unicodedata
+from pathlib import Path
+from urllib.parse import unquote
+
+from app.base.storage.errors import ExistingFile
+from app.base.storage.file_names import remove_suffix
+from chain.errors import InvalidInput
+
+SUFFIX = ".json"
+NAME_LIMIT = 64
+LAST = "last"
+"""Name of the most recently open run."""
+BEFORE = "before"
+"""Alias for the latest replaced run, unless a save has this name."""
+_LEFT_AT = re.compile(r" (\d{4}-\d\d-\d\d \d\d\.\d\d( \d+)?$|\d\d? [A-Z][a-z]{2}( \d\d\.\d\d( \d+)?)?, )")
+"""The time in the names of replaced runs, at which they were left."""
+_DONE = re.compile(r"\d.*|only.*|")
+"""What follows that time. A long name is cut off."""
+_STEM_LIMIT = NAME_LIMIT - 24
+FUTURE = " future "
+"""Stands before the number in the names of futures that were left."""
+_RESERVED = {"con", "prn", "aux", "nul", *(f"{port}{number}" for port in ("com", "lpt") for number in range(10))}
+_ALLOWED = f"1 to {NAME_LIMIT} letters, digits, spaces, '-', '_', ',' or '.', beginning with a letter or digit"
+
+
+def check_name(name: str) -> str:
+    """Return the normalized name of a save. Raises InvalidInput if it is not a safe file name."""
+    name = unicodedata.normalize("NFC", name).removesuffix(SUFFIX)
+    is_plain = all(letter.isalnum() or letter in " -_.," for letter in name)
+    is_short = len(name) <= NAME_LIMIT and len(name.encode("utf-8", "replace")) <= 3 * NAME_LIMIT
+    if not (name and is_plain and is_short and name[0].isalnum() and name[-1] not in " .,"):
+        raise InvalidInput("name of a save", name, _ALLOWED)
+    if name.partition(".")[0].lower() in _RESERVED:
+        raise InvalidInput("name of a save", name, "any name that is not reserved by an operating system")
+    return name
+
+
+def check_lasting_name(name: str) -> str:
+    """Like ``check_name``, for a save that the next run must not replace."""
+    name = check_name(name)
+    if name == LAST:
+        raise ExistingFile(f"“{LAST}” always means the last run. Choose another name.")
+    return name
+
+
+def fit_name(text: str) -> str:
+    """Return the valid name of a save that is nearest to any text: ``Ana's run (1)`` becomes ``Anas run 1``."""
+    if is_name(text):
+        return text
+    letters = unicodedata.normalize("NFC", unquote(text))
+    letters = "".join(letter for letter in letters if letter not in "'’" and unicodedata.category(letter)[0] != "M")
+    words = re.findall(r"[\w,.-]+", letters.replace(SUFFIX, " json"))
+    name = " ".join(words).lstrip(" -_.,") or "run"
+    if name.partition(".")[0].lower().rstrip(" ,") in _RESERVED:
+        name = f"run {name}"
+    name = name[:NAME_LIMIT].encode()[: 3 * NAME_LIMIT - 8].decode(errors="ignore")  # with room for a number
+    return unicodedata.normalize("NFC", name).rstrip(" .,")
+
+
+def name_file(path: Path) -> str:
+    """Return the name of a save that is nearest to that of a file."""
+    return fit_name(remove_suffix(path.name, SUFFIX))
+
+
+def is_left(name: str) -> bool:
+    """Return whether a save has the name of a replaced run."""
+    return _LEFT_AT.search(name) is not None
+
+
+def is_automatic_name(name: str, scenario: object) -> bool:
+    """Return whether the program could have given a run this name. Earlier releases recorded nothing else."""
+    found = _LEFT_AT.search(name) or re.search(rf"{FUTURE}\d+$", name)
+    if found is None or not _DONE.fullmatch(name[found.end() :]):
+        return False
+    stem = name[: found.start()]  # it may begin with the name of a class
+    return stem == build_stem(stem) and (stem.endswith(build_stem(scenario)) or len(stem) == _STEM_LIMIT)
+
+
+def build_stem(scenario: object) -> str:
+    """Return a scenario's name in a form that save names can begin with."""
+    plain = "".join(letter if letter.isalnum() or letter in "-_" else "-" for letter in str(scenario))
+    return plain.strip("-_")[:_STEM_LIMIT] or "run"
+
+
+def is_name(text: str) -> bool:
+    """Return whether a text is a valid name just as it is."""
+    try:
+        return check_name(text) == text
+    except InvalidInput:
+        return False
