@@ -178,7 +178,6 @@ class Term:
 
     async def close(self) -> None:
         await self.home.teach("DELETE", "/question")
-        self.sheet.note()
         self.sheet.stage.question = None
 
     # The lesson -------------------------------------------------------------------------------------------------------

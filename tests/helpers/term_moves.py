@@ -100,7 +100,8 @@ def _iter_step_moves(sheet: ScoreSheet) -> Iterator[str]:
     vote = sheet.step
     yield from ("solve", "end_lesson")
     has_hands = any(entry.value for entry in vote.hands.values())
-    if has_hands or any(vote.find_choice(student) is not None for student in sheet.list_students("seated")):
+    deciding = (one for one in sheet.list_students("seated") if one.facts["presence"].time < vote.closed_at)
+    if has_hands or any(vote.find_choice(student) is not None for student in deciding):
         yield "vote_again"
     if vote.right is None:
         yield "show_votes"

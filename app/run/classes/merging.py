@@ -101,7 +101,9 @@ def _merge_ballots(leading: ClassRecord, other: ClassRecord, students: Sequence[
 def _merge_round(leading: Round, other: Round) -> Round:
     revealed, rest = sorted((leading, other), key=lambda copy: (copy.revealed_ms, copy.right is not None), reverse=True)
     counted = max(leading, other, key=lambda copy: (copy.hands_ms, bool(copy.hands)))
-    merged = replace(revealed, asked_ms=leading.asked_ms, hands=counted.hands, hands_ms=counted.hands_ms)
+    # Each computer dates a step when it closes the vote. Migrated rounds have positions, which can't be compared.
+    asked_ms = leading.asked_ms if leading.is_migrated else min(leading.asked_ms, other.asked_ms)
+    merged = replace(revealed, asked_ms=asked_ms, hands=counted.hands, hands_ms=counted.hands_ms)
     if rest.right is not None:
         merged = replace(merged, closed_ms=min(revealed.closed_ms, rest.closed_ms))
     if revealed.is_anonymous != rest.is_anonymous:  # one copy's totals are the other's named answers

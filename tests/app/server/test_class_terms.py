@@ -96,6 +96,10 @@ TERMS = {
         ("join Ana; join Ben; start_lesson; go_to_step; carry; vote Ana 0; switch; vote Ben 0; carry; solve"),
         {"Ana": 1, "Ben": 1},
     ),
+    "a step that was closed on two computers stays ahead of the next teaching": (
+        f"join Ana; {TO_STEP}; vote Ana 0; carry; solve; {TO_STEP}; vote Ana 1; solve; switch; solve; carry file",
+        {"Ana": 1},
+    ),
     "a removal elsewhere erases no answer to a closed round": (
         ("join Ana; ask fees; answer Ana 0; carry; reveal 0; switch; remove Ana; reveal 0; carry; carry"),
         {"Ana": 1},
