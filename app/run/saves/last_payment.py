@@ -40,8 +40,9 @@ def _describe_payment(saved: SavedCommand, holders: Holders) -> str:
     signed = _decode(saved.command)
     action = signed.transaction.action
     original = _decode(saved.replaced or saved.command).transaction.action
-    is_to_self = [payment.recipient for payment in action.get_payments()] == [signed.sender]
-    if is_to_self and action != original:  # only a replay could tell which of the two got into a block
+    payments = [(payment.recipient, payment.amount) for payment in action.get_payments()]
+    is_cancellation = payments == [(signed.sender, 1)] and action != original  # the wallet pays itself one unit
+    if is_cancellation:  # only a replay could tell which of the two got into a block
         return f"an attempt to cancel {_describe_action(original, holders)}"
     return _describe_action(action, holders)
 
