@@ -314,6 +314,9 @@ class ScoreSheet:
         for earlier, key in self.united.items():
             self.students[key].sanctions |= self.students[earlier].sanctions - self.students[earlier].ended_sanctions
         self._move_united_answers()
+        if self.step is not None and self.step.right is None:
+            for student in self.list_students("removed", "banned"):
+                self.step.answers.pop(student.key, None)
         for student in self.list_students("seated"):
             has_namesake = len(self.list_students("seated", name=student.name)) > 1
             if has_namesake and (student.key, student.name) not in seated:

@@ -100,6 +100,10 @@ TERMS = {
         f"join Ana; {TO_STEP}; vote Ana 0; carry; solve; {TO_STEP}; vote Ana 1; solve; switch; solve; carry file",
         {"Ana": 1},
     ),
+    "an imported removal drops a ballot on the open step": (
+        f"{BOTH_RIGHT}; carry; remove Ana; switch; {TO_STEP}; vote Ana 0; vote Ben 0; carry file; solve",
+        {"Ana": 1, "Ben": 2},
+    ),
     "a removal elsewhere erases no answer to a closed round": (
         ("join Ana; ask fees; answer Ana 0; carry; reveal 0; switch; remove Ana; reveal 0; carry; carry"),
         {"Ana": 1},
