@@ -1,16 +1,11 @@
 """What the list of runs says about the last payment of a run."""
 
-import pytest
-
 from app.run.address_holders import Holders
 from app.run.saves.last_payment import describe_last_payment
-from chain.errors import InvalidTransaction
 from chain.ledger.actions import Transfer
 from chain.replay import record
 from chain.units import COIN
 from tests.helpers.payer import PAYEE, Payer
-
-pytestmark = pytest.mark.statistics
 
 
 def describe(payer):
@@ -20,8 +15,7 @@ def describe(payer):
 
 def test_paying_oneself_after_a_refusal_is_no_cancellation():
     payer = Payer()
-    with pytest.raises(InvalidTransaction):
-        payer.send(coins=500, nonce=0)
+    assert payer.view(payer.send(coins=500, nonce=0)).state == "refused"
     payer.send(Transfer(payer.address, 2 * COIN), nonce=0)
     assert describe(payer).startswith("last payment: 2 CR to Maya")
 
