@@ -161,6 +161,11 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
             write_file(target, data, Request.FORCE if force else None)
     else:
         target = _export_run(name, target, force)
+    if target.suffix.lower() not in ("", ".json", *FORMATS):
+        note(
+            f"{target.name} is a save file, including any speaker notes. chainroom can't convert runs to "
+            f"{target.suffix}. For a picture, use .png or .svg; for a printable handout, use .html."
+        )
     print_text(f"exported to {target}", target)
 
 

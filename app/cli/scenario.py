@@ -38,7 +38,8 @@ def list_scenarios(as_json: bool) -> None:
 def show_scenario(scenario: str, as_json: bool) -> None:
     """Print SCENARIO as written. With --json, print every key, including the defaults."""
     from app.base.storage.texts import read_text
-    from app.cli.sources import SCENARIO_LIMIT_BYTES, find_scenario, read_scenario
+    from app.cli.sources import find_scenario, read_scenario
+    from app.run.saves.scenario_files import SCENARIO_LIMIT_BYTES
     from chain.scenario import to_table
 
     loaded = read_scenario(scenario)

@@ -15,10 +15,9 @@ from pathlib import Path
 from typing import Any
 
 import click
-from msgspec.structs import replace
 
 from app.base.storage.errors import MissingFile, StorageError, UnknownName
-from app.base.storage.file_names import has_suffix, remove_suffix
+from app.base.storage.file_names import remove_suffix
 from app.base.storage.installation import name_program
 from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.save_names import BEFORE, LAST, check_name
@@ -30,6 +29,13 @@ from app.cli.protocol_files import leave_out_files
 from app.cli.scenario_options import SHORT_FOR, list_short_options, note_own_protocol
 from app.run.new_run import warn_of_line, warn_of_memory
 from app.run.saves.saving import link_file, link_save
+from app.run.saves.scenario_files import (
+    SCENARIO_LIMIT_BYTES,
+    SCENARIO_SUFFIX,
+    holds_scenario,
+    names_chain_id,
+    parse_scenario_file,
+)
 from app.run.saves.starting import list_scenarios
 from app.run.sharing import describe_failure, is_line, is_link, read_line
 from app.run.snapshots.checkpoints import Checkpoints
@@ -39,15 +45,13 @@ from chain.consensus.protocol_file import find_file_name
 from chain.consensus.registry import find_loaded
 from chain.errors import InvalidInput, InvalidScenario
 from chain.replay import record
-from chain.scenario import Scenario, apply_settings, load_scenario
+from chain.scenario import Scenario
 from chain.simulation.simulation import Simulation
 from chain.toml_reader import TomlReader
 from chain.units import TimeUs
 
-SCENARIO_LIMIT_BYTES = 1024 * 1024
 SLICE_EVENTS = 2_000
 _CHECKPOINT_SLICE_EVENTS = 100
-_SCENARIO_SUFFIX = ".toml"
 _SAVE_SUFFIX = ".json"
 
 
@@ -119,12 +123,12 @@ def find_scenario(source: str) -> Path:
     """Return the file of a scenario. Raises MissingFile with similar names."""
     if is_line(source):
         raise MissingFile("This command needs a scenario. A moment can be opened with play, tell or replay.")
-    if is_path(source, _SCENARIO_SUFFIX):
+    if is_path(source, SCENARIO_SUFFIX):
         return Path(source)
     names = list_scenarios()
-    name = source.removesuffix(_SCENARIO_SUFFIX)
+    name = source.removesuffix(SCENARIO_SUFFIX)
     if name in names:
-        return get_shipped_scenarios() / f"{name}{_SCENARIO_SUFFIX}"
+        return get_shipped_scenarios() / f"{name}{SCENARIO_SUFFIX}"
     near = get_close_matches(name, names, n=2) or names
     advice = f"Try {', '.join(near)}, or the path of a .toml file."
     raise UnknownName(source, f"There is no scenario '{source}'", advice)
@@ -148,14 +152,10 @@ def read_scenario_and_keys(source: str, settings: Sequence[str]) -> tuple[Scenar
     """Return a scenario with its settings applied, and the keys in its file unless it is a shipped one."""
     path = find_scenario(source)
     text = read_text(path, SCENARIO_LIMIT_BYTES)
-    is_shipped = path.parent == get_shipped_scenarios()
-    name = remove_suffix(path.name, _SCENARIO_SUFFIX if has_suffix(path.name, _SCENARIO_SUFFIX) else path.suffix)
-    scenario = apply_settings(load_scenario(text, name), settings)
-    if scenario.kind and (scenario.kind == "lesson" or not is_shipped):
-        scenario = replace(scenario, is_own=True)
+    scenario = parse_scenario_file(path, text, settings)
     if warning := warn_of_memory(scenario):
         note(warning)
-    if is_shipped:
+    if path.parent == get_shipped_scenarios():
         return scenario, []
     with TomlReader(InvalidScenario, text) as reader:
         return scenario, list(_iter_keys(reader.parse()))
@@ -172,8 +172,7 @@ def sets_chain_id(source: str, settings: Sequence[str]) -> bool:
     """Return whether a valid scenario or its settings name a chain ID, which may be the same as the default."""
     if any("".join(setting.split()).startswith("ledger.chain_id=") for setting in settings):
         return True
-    with TomlReader(InvalidScenario, read_text(find_scenario(source), SCENARIO_LIMIT_BYTES)) as reader:
-        return "chain_id" in reader.parse().get("ledger", {})
+    return names_chain_id(read_text(find_scenario(source), SCENARIO_LIMIT_BYTES))
 
 
 def read_save(source: str) -> SaveDocument:
@@ -254,8 +253,8 @@ def is_scenario(source: str) -> bool:
     """Return whether an argument is a scenario, not a saved run. Raises MissingFile, InvalidInput."""
     if is_line(source):
         return False
-    if source.endswith((_SCENARIO_SUFFIX, _SAVE_SUFFIX)):
-        return source.endswith(_SCENARIO_SUFFIX)
+    if source.endswith((SCENARIO_SUFFIX, _SAVE_SUFFIX)):
+        return source.endswith(SCENARIO_SUFFIX)
     is_known = source in list_scenarios()
     is_saved = _is_saved(source)
     if is_known and is_saved:
@@ -263,7 +262,7 @@ def is_scenario(source: str) -> bool:
     if is_known or is_saved:
         return is_known
     if os.path.isfile(source):
-        return _holds_scenario(Path(source))
+        return holds_scenario(Path(source))
     advice = f"'{name_program()} scenario list' and 'saves list' list them"
     raise UnknownName(source, f"There is no scenario or saved run '{source}'", advice)
 
@@ -274,15 +273,6 @@ def _is_saved(name: str) -> bool:
     except (MissingFile, InvalidInput):
         return False
     return True
-
-
-def _holds_scenario(path: Path) -> bool:
-    if has_suffix(path.name, _SCENARIO_SUFFIX) or has_suffix(path.name, _SAVE_SUFFIX):
-        return has_suffix(path.name, _SCENARIO_SUFFIX)
-    try:
-        return not read_text(path, SCENARIO_LIMIT_BYTES).lstrip().startswith("{")
-    except StorageError:  # only a save can be that large
-        return False
 
 
 def is_path(source: str, suffix: str = _SAVE_SUFFIX) -> bool:

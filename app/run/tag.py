@@ -43,6 +43,11 @@ class SaveLink(NamedTuple):
     is_automatic: bool = False
     """An automatic save moves from file to file, so its identity is the id of its run."""
 
+    @property
+    def is_shipped(self) -> bool:
+        """Whether it is a recording of the program. Unlike a file outside the saves, that has a digest."""
+        return bool(self.bookmarks_digest) and not (self.identity or self.is_automatic)
+
 
 NO_LINK: Final = SaveLink()
 

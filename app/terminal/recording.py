@@ -70,13 +70,14 @@ def _on_stage(draw: _Draw) -> Callable[[SaveDocument], str]:
     return lambda document: asyncio.run(run(document))
 
 
-async def _show(app: _Stage, session: Session, shot: _Shot) -> None:
-    session.is_playing = shot.slide is None
+async def _show(app: _Stage, session: Session, shot: _Shot, *, is_still: bool) -> None:
+    """Draw a frame. One that stays on screen, or begins another page, waits until all of it is up to date."""
+    session.is_playing = not is_still
     session.seek(shot.at_us)
     session.bookmarks.slide = shot.slide
-    await app.slide_show.catch_up()
+    is_new_page = await app.slide_show.catch_up()
     app.follow_run()
-    if shot.slide is not None:
+    if is_still or is_new_page:
         await _settle(app)
     app.show()
     await asyncio.sleep(0)
@@ -85,7 +86,7 @@ async def _show(app: _Stage, session: Session, shot: _Shot) -> None:
 
 
 async def _settle(app: _Stage) -> None:
-    """Let the screen be laid out and finish its work, since the frame of a caption stays for seconds."""
+    """Let the screen be laid out and finish its work."""
     for _ in range(SETTLING_FRAMES):
         app.show()
         await Pilot(app).pause()
@@ -95,8 +96,9 @@ async def _settle(app: _Stage) -> None:
 
 @_on_stage
 async def draw_picture(app: _Stage, session: Session) -> str:
-    """Return a screenshot of the end of a run, as SVG."""
-    await _show(app, session, _Shot(session.end_us))
+    """Return a screenshot of the end of a run, as SVG. If it ends on captions, the last one is shown on its page."""
+    closing = (slide for slide in reversed(list_slides(session)) if slide.time_us == session.end_us)
+    await _show(app, session, _Shot(session.end_us, slide=next(closing, None)), is_still=True)
     return app.export_screenshot(title="chainroom")
 
 
@@ -134,7 +136,7 @@ async def build_film(app: _Stage, session: Session) -> str:
     bookmarks = [bookmark for bookmark in session.bookmarks if find_index(slides, bookmark) is None]
     begin_s = 0.0
     for shot in _iter_shots(session):
-        await _show(app, session, shot)
+        await _show(app, session, shot, is_still=shot.slide is not None)
         now = [strip.render(console) for strip in render_screen(app.screen)]
         changed = [(y, text) for y, text in enumerate(now) if text != shown[y]]
         events.append((begin_s, "o", "".join(f"\x1b[{y + 1};1H{text}" for y, text in changed)))

@@ -33,6 +33,7 @@ from app.terminal.shell.program import Program
 from app.terminal.shell.waiting import Cancelled, Wait
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.workers import start_worker
+from app.timeline.left_recording import PRESENT_KEY, LeftRecording, find_left_recording
 from app.timeline.slides import begin_slides
 from chain.errors import ChainroomError, TooMuchWork
 from chain.simulation.simulation import Simulation
@@ -42,6 +43,7 @@ from chain.units import TimeUs
 POLL_INTERVAL_S: Final = 0.05
 """Interval between looks whether the user is done with a dialog of the run that is to be left."""
 BRANCH_CANCELLED: Final = "The branch is cancelled."
+BRANCH_NOTICE_S: Final = 10.0
 NOTICE_AFTER_S: Final = 1.0
 """Delay before a message about a run that takes long to open."""
 PROGRESS_EVERY_S: Final = 1.5
@@ -76,6 +78,8 @@ class Switcher:
         self._autosave = autosave
         self._opening: Source | None = None
         self._numbering: Session | None = None
+        self._is_number_checked = False
+        """Whether the open run's number is current. A save may have taken its name while it was closed."""
 
     async def branch(self) -> None:
         """Start another future from the cursor."""
@@ -89,11 +93,19 @@ class Switcher:
         build = partial(session.build_branch, at_us)
         if not await self._begin_future(at_us, build, lambda: session.cursor_us == at_us):
             return
+        app.show_notice(
+            f"A new future begins here. {self._describe_way_back()}", lasts_s=BRANCH_NOTICE_S, is_answer=True
+        )
+
+    def _describe_way_back(self) -> str:
+        app = self._app
+        recording = app.left_recording
+        if recording is not None and recording.is_origin_of(app.run_shown):
+            keys = f"{describe_way(app, 'run.open')}, then {PRESENT_KEY}"
+            return f"To return to {recording.place}, press {keys}. This future will be kept."
         if app.offers("run.adopt"):
-            way_on = f"To go on with it as your own, press {describe_way(app, 'run.adopt')}."
-        else:
-            way_on = f"The other one stays open. Press {describe_way(app, 'run.futures')} to go back to it."
-        app.show_notice(f"A new future begins here. {way_on}")
+            return f"To make it your main run, press {describe_way(app, 'run.adopt')}."
+        return f"The other one stays open. Press {describe_way(app, 'run.futures')} to go back to it."
 
     async def branch_before(self, kept: int, label: str) -> bool:
         """Start another future that has only so many of the commands. Return whether it has begun."""
@@ -144,6 +156,11 @@ class Switcher:
         session.tag.is_visit |= app.is_closed_to_class(session)
         session.tag.home = app.run_shown.tag.own_id if session.tag.is_visit else ""
         take_captions(app.saves, session)
+        if app.left_recording is not None and app.left_recording.replay_id == session.tag.id:
+            app.left_recording = None
+        elif session.parent is app.session:
+            app.left_recording = find_left_recording(app.run_shown) or app.left_recording
+        self._is_number_checked = False
         app.session = session
 
     async def switch_future(self, session: Session) -> None:
@@ -160,19 +177,21 @@ class Switcher:
         app = self._app
         session = app.run_shown
         is_ready = session.catch_up_us is None and not session.is_busy and self._autosave.is_on
-        if session.tag.number or session is self._numbering or not is_ready:
+        is_numbered = session.tag.number and self._is_number_checked
+        if is_numbered or session is self._numbering or not is_ready:
             return
         if (document := last_run.build_document(session)) is None:
             return
         self._numbering = session
-        name = name_run(session)
+        self._is_number_checked = True
+        naming = name_run(session), session.tag.save
 
         async def find_number() -> None:
             number = 1
             with suppress(StorageError):
                 found = await run_beside(RunRows, app.saves, document, session.tag.own_id)
                 number = next(row.number for row in found.rows if row.run and row.run.is_open)
-            if name_run(session) == name:  # it may have been saved or renamed meanwhile
+            if naming == (name_run(session), session.tag.save):  # it may have been saved or renamed meanwhile
                 session.tag.number = number
             self._numbering = None
 
@@ -222,13 +241,20 @@ class Switcher:
                 app.call_from_thread(self._show_opening_notice, source, f" {percent} %. Press esc to cancel.")
 
         session = await run_beside(lambda: last_run.open_source(source, app.saves, show_progress))
-        if source.is_presented:
+        if recording := self._find_return(source, session):
+            recording.go_back(session)
+        elif source.is_presented:
             begin_slides(session)
         for order in source.orders:
             session.submit(order)
         await run_beside(get_index, session.simulation.world)
         wait.report(1)
         return session
+
+    def _find_return(self, source: Source, session: Session) -> LeftRecording | None:
+        """Return the recording that the user has branched from, if a new session presents it again."""
+        recording = self._app.left_recording
+        return recording if recording and source.is_presented and recording.is_replayed_by(session) else None
 
     async def _replace_run(self, source: Source) -> None:
         app = self._app
@@ -255,6 +281,8 @@ class Switcher:
             await asyncio.sleep(POLL_INTERVAL_S)  # the user has gone on in the old run, perhaps in the search
         app.run_shown.tag.view = app.get_view_name()
         with app.life_cycle.closing():
+            if app.left_recording is not None and app.left_recording.is_origin_of(app.run_shown):
+                await self._autosave.save_future()  # even if it was only watched
             problem = await self._autosave.save_run()
         if self._autosave.ask_to_leave(problem, lambda: start_worker(app, partial(self._show_run, session, source))):
             return
@@ -280,6 +308,8 @@ class Switcher:
         await self._autosave.end_journal()
         if source.is_presented:  # first, so that no note is drawn
             app.set_presenting(True)
+        if self._find_return(source, session):
+            app.left_recording = None
         left = app.run_shown
         self._enter(session)
         if session.is_lesson and left.simulation.log and not left.is_lesson:

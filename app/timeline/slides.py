@@ -54,12 +54,21 @@ def list_slides(session: Session) -> list[Bookmark]:
     """Return the captions on a run's timeline, in their order. The program's own don't interrupt an author's story."""
     within = (bookmark for bookmark in session.shown_bookmarks if 0 <= bookmark.time_us <= session.end_us)
     captions = sorted(filter(is_caption, within), key=_TIME)
-    return [caption for caption in captions if FOUND not in caption.values or LOCATION in caption.values] or captions
+    return [*filter(_is_authored, captions)] or captions
 
 
 def has_slides(session: Session) -> bool:
     """Return whether there are captions to step through. A lesson that is being taken has steps of its own."""
     return not (session.is_lesson and session.replay is None) and bool(list_slides(session))
+
+
+def has_written_captions(session: Session) -> bool:
+    """Return whether an author has captioned the run. A lesson's records and the program's own findings don't count."""
+    return any(_is_authored(slide) and read_record(slide) is None for slide in list_slides(session))
+
+
+def _is_authored(caption: Bookmark) -> bool:
+    return FOUND not in caption.values or LOCATION in caption.values
 
 
 def is_watched(session: Session, *, is_presenting: bool) -> bool:

@@ -33,6 +33,6 @@ async def take_tour(desktop: Page, url: str) -> None:
         assert len(taken) < 60, taken
         taken.append(await read_offer(desktop))
         await press(desktop, "Enter")
-    assert {"Sign and send", "Heal the network", "Go on with Tendermint", "Watch your story"} <= {*taken}
+    assert {"Sign and send", "Heal the network", "Continue the tour", "Watch your story"} <= {*taken}
     await see(desktop, "my story", "live")
     assert (await desktop.evaluate("navigator.clipboard.readText()")).count("moment:") == 1

@@ -312,11 +312,16 @@ def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]
     if source.kind == "save":
         document = saves.read(source.name)
         link = link_save(saves, source.name, document)
+    elif source.document is not None:
+        document = source.document
+        link = SaveLink(source.name)
     elif source.kind == FILE:
         path = read_path(source.name)
         document = read_save_file(path)
         link = link_file(saves, path, document)
-    session = build_session(source.scenario or source.name, source.seed, document, report_percent(on_progress))
+    report = report_percent(on_progress)
+    scenario = source.scenario or source.name
+    session = build_session(scenario, source.seed, document, report, keeps_chain_id=source.keeps_chain_id)
     session.tag.save = link
     session.tag.is_visit |= source.is_visit
     return session

@@ -28,7 +28,8 @@ from app.run.saves.starting import (
     list_scenario_choices,
 )
 from app.run.session import Session
-from app.run.tag import holds_lesson, is_lesson
+from app.run.tag import SaveLink, holds_lesson, is_lesson
+from app.run.work import contains
 from chain.scenario import find_kind
 
 OPEN: Final = "open"
@@ -46,7 +47,7 @@ YOURS: Final = "your network"
 CLASSES: Final = "your classes"
 SAVED: Final = "saved by you"
 STARTS: Final = "good starting points"
-LEFT: Final = "runs you left, to continue"
+LEFT: Final = "other runs"
 LESSONS: Final = "lessons and attacks you left"
 RECORDINGS: Final = "more recordings"
 EARLIER: Final = "earlier states of your runs"
@@ -103,6 +104,21 @@ class RunList:
     def open_row(self) -> Row | None:
         """The row of the run on screen. A replay has none."""
         return next((row for row in self._rows.rows if row.run is not None and row.run.is_open), None)
+
+    def find_save_key(self, link: SaveLink) -> str:
+        """Return the key of the line with a linked save, whatever it is called now. Empty if it has no line."""
+        if link.is_shipped:
+            return "" if link.name in self.entries else f"save/{link.name}"
+        if link.is_automatic:
+            return next((key for key, row in self.rows.items() if row.run and row.run.tag.id == link.identity), "")
+        if not link.identity:
+            return ""
+        keys = (key for key, row in self.rows.items() if row.save and row.save.identity == link.identity)
+        return max(keys, key=lambda key: self.rows[key].stem == link.name, default="")  # copies share an identity
+
+    def pass_names(self, sessions: Iterable[Session]) -> None:
+        """Give open runs the names that they have in the list."""
+        self._rows.pass_names(sessions)
 
     def describe(self, line: Choice, holders: Holders | None) -> str:
         """Return the details of a selected line. ``holders`` are those of its network, if they are known."""
@@ -205,12 +221,19 @@ def _describe_row(row: Row, heading: str, *, has_parent: bool) -> Choice:
         facts = _describe_class(row.record)
     elif row.save is not None:
         key = key if heading == YOURS and not run.is_open else f"save/{row.save.name}"
-        gone_on = f"gone on to {name_time(run.document['end_us'])}" if row.has_gone_on else ""
+        gone_on = _describe_continuation(run, row.save) if row.has_gone_on else ""
         work = _describe_work(summarize(run.document) if gone_on else row.save.summary)
         facts = [f"saved at {name_time(int(row.save.summary['end_us']))}", gone_on, work]
     note = _join("open now" if run.is_open else "", *facts)
     detail = _join(*(facts[2:] if has_parent and not row.save and not row.record else facts))
     return Choice(key, row.name, note, more="" if run.entry is None else run.entry.name, detail=detail)
+
+
+def _describe_continuation(run: Run, save: SaveEntry) -> str:
+    end = name_time(run.document["end_us"])
+    if end != name_time(int(save.summary["end_us"])):
+        return f"continued to {end}"
+    return "" if save.document is not None and contains(save.document, run.document) else "changed since"
 
 
 def _describe_run(run: Run, *, has_parent: bool) -> list[str]:

@@ -1,6 +1,7 @@
 """The user's runs, saves and classes, each as one row with a name that no other row has.
 
-A run shares its row with the save that it belongs to, and a class with the run that it is in.
+A save shares its row with the run that last wrote it, or else with one that continues its history. So continuing a row
+never shows less than replaying it. A class shares its row with the run that it is in.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -17,8 +18,9 @@ from app.run.classes.record import ClassRecord, read_records
 from app.run.names import Origin, add_number, choose_name
 from app.run.saves.saved_classes import find_network, find_run
 from app.run.saves.states import SavedState, find_own, precedes, read_states
+from app.run.session import Session
 from app.run.tag import RunTag, is_lesson, read_tag
-from app.run.work import contains, holds_work
+from app.run.work import contains, continues, has_commands, holds_work
 
 
 @dataclass(eq=False)
@@ -97,6 +99,15 @@ class RunRows:
         """The saves, latest first; then the other runs, and the classes that have none."""
         _give_numbers(self.rows)
 
+    def pass_names(self, sessions: Iterable[Session]) -> None:
+        """Give open runs the names of their rows, so that the header and messages agree with the list."""
+        for session in sessions:
+            rows = (row for row in self.rows if row.run is not None and row.run.tag.id == session.tag.id)
+            row = max(rows, key=lambda row: row.run is not None and row.run.is_open, default=None)
+            if row is not None and row.run is not None:
+                session.tag.number = row.number
+                session.tag.save = session.tag.save._replace(name=row.run.tag.save.name)
+
     def _add_runs(self, runs: list[Run], states: Sequence[SavedState]) -> None:
         for state in states:
             is_known_by_id = state.is_tagged or state.tag.id == self.own_id
@@ -118,25 +129,38 @@ class RunRows:
     def _build_rows(self, runs: Sequence[Run], named: Sequence[SaveEntry]) -> list[Row]:
         rows = [Row(save=entry, stem=entry.name) for entry in named]
         by_identity = {row.save.identity: row for row in reversed(rows) if row.save and row.save.identity}
-        copies = []
+        claims: dict[Row, list[Run]] = {}
+        run_rows = []
         for run in sorted(runs, key=lambda run: run.tag.number != 1):
             linked = None if run.tag.save.is_automatic else by_identity.get(run.tag.save.identity)
             if linked is not None:  # the save may have been renamed since
                 run.tag = replace(run.tag, save=run.tag.save._replace(name=linked.stem))
             row = Row(run, record=run.record if run.has_class_now else None, stem=_name(run))
-            if linked is None or row.stem != linked.stem:
-                rows.append(row)
-            elif self._is_only_its_save(Row(run, linked.save)):
-                copies.append((linked, run))
-            elif linked.run is None:
-                linked.run = run
-            else:
-                rows.append(row)
-        for linked, run in copies:
-            linked.run = linked.run or run
+            if linked is not None and row.stem == linked.stem:
+                claims.setdefault(linked, []).append(run)
+                if self._is_only_its_save(Row(run, linked.save)):
+                    continue
+            run_rows.append(row)
+        for linked, claimants in claims.items():
+            linked.run = self._find_partner(linked.stem, claimants)
+        paired = {row.run for row in claims}
+        rows += [row for row in run_rows if row.run not in paired]
         with_runs = {row.record.id for row in rows if row.record is not None}
         alone = (record for record in self._records if record.has_begun and record.id not in with_runs)
         return [*rows, *map(self._build_class_row, alone)]
+
+    def _find_partner(self, save_name: str, linked: Sequence[Run]) -> Run | None:
+        """Return the run that shares a save's row. Others may be linked to it from before it was overwritten."""
+        saved = self.states.get(save_name)
+        if saved is None:
+            return None
+
+        def rank(run: Run) -> tuple[bool, bool]:
+            is_writer = run.tag.id == saved.tag.id
+            return is_writer, not self._is_only_its_save(Row(run, saved.entry))
+
+        continuing = (run for run in linked if _has_history(run.document, saved.document))
+        return max(continuing, key=rank, default=None)
 
     def _build_class_row(self, record: ClassRecord) -> Row:
         states = [*self.states.values()]
@@ -151,6 +175,11 @@ class RunRows:
         return not (row.run.is_open or run_id == self.own_id or has_futures or row.has_gone_on)
 
 
+def _has_history(document: SaveDocument, saved: SaveDocument) -> bool:
+    """Return whether a run has all events and commands of a save. Their captions may differ."""
+    return continues(document, saved) and has_commands(document, saved)
+
+
 def _name(run: Run) -> str:
     scenario = run.document["scenario"]
     name = str(scenario.get("name"))
@@ -163,18 +192,20 @@ def _give_numbers(rows: Sequence[Row]) -> None:
     """Number the namesakes. A run keeps the number that it has, unless that is taken."""
     taken = set()
     untried: dict[str, Iterator[int]] = {}
-    for row in sorted(rows, key=_rank_for_number):
+    save_names = {row.stem for row in rows if row.save is not None}
+    for row in sorted(rows, key=lambda row: _rank_for_number(row, save_names)):
         kept = [row.run.tag.number] if row.run is not None and row.save is None and row.run.tag.number else []
         numbers = (number for source in (kept, untried.setdefault(row.stem, count(1))) for number in source)
         row.number = next(number for number in numbers if add_number(row.stem, number) not in taken)
         taken.add(row.name)
 
 
-def _rank_for_number(row: Row) -> tuple[int, float]:
+def _rank_for_number(row: Row, save_names: set[str]) -> tuple[int, float]:
     """A save can't have a number. A last run in which nothing was done is about to be replaced."""
     run = row.run
     if run is None or row.save is not None:
         return 0, 0.0
     if run.entry is not None and run.entry.name == LAST and not holds_work(run.document):
         return 3, run.saved_s
-    return 1 if run.tag.number else 2, run.saved_s
+    keeps_number = run.tag.number and add_number(row.stem, run.tag.number) not in save_names
+    return 1 if keeps_number else 2, run.saved_s

@@ -66,6 +66,10 @@ class Source(NamedTuple):
     """Whether it opens as a slide show: paused at its start, and in presenter mode."""
     title: str = ""
     """What the list of runs calls it, if that isn't its name."""
+    keeps_chain_id: bool = False
+    """Whether the scenario names its chain ID, so that none is derived from the seed."""
+    document: SaveDocument | None = None
+    """The content of a ``file`` that has been read before. The name is then that of the run."""
 
 
 def build_session(

@@ -58,6 +58,7 @@ if TYPE_CHECKING:
     from app.base.storage.settings import Settings
     from app.run.saves.starting import Source
     from app.run.session import Session
+    from app.timeline.left_recording import LeftRecording
     from chain.ledger.parameters import LedgerParameters
     from chain.simulation.commands import Command
     from chain.simulation.world import World
@@ -116,6 +117,8 @@ class Program(BaseApp):
         """None until the run has been built, after the first paint."""
         self.futures: list[Session] = []
         """The current run and those it was branched from."""
+        self.left_recording: LeftRecording | None = None
+        """The recording from which the user last branched, until it is presented again."""
         self.class_run: Session | None = None
         """The run of the class that this program serves. It stays open during a visit."""
         self.last_refusal: Explanation | None = None
@@ -511,9 +514,14 @@ class Program(BaseApp):
 
     # Words ------------------------------------------------------------------------------------------------------------
 
-    def show_notice(self, message: str, severity: Severity = "information", *, lasts_s: float | None = None) -> None:
-        """Show a notification. Presenter mode leaves out mere information, unless it answers a press."""
-        is_answer = self.input_queue.is_at_work and not self.life_cycle.is_switching
+    def show_notice(
+        self, message: str, severity: Severity = "information", *, lasts_s: float | None = None, is_answer: bool = False
+    ) -> None:
+        """Show a notification. Presenter mode leaves out mere information, unless it answers a press.
+
+        ``is_answer`` marks an answer that may come long after its press.
+        """
+        is_answer |= self.input_queue.is_at_work and not self.life_cycle.is_switching
         if not self.is_presenting or severity != "information" or is_answer:
             text: Any = link_keys(clean(message, 300))  # Textual's notifications take it
             self.notify(text, severity=severity, timeout=lasts_s)

@@ -28,7 +28,7 @@ from app.terminal.widgets.transport_bar import SIGNS
 from app.timeline.captions import build_view
 from app.timeline.director import list_own_commands
 from app.timeline.locations import read_location
-from app.timeline.slides import go_to_slide, list_slides
+from app.timeline.slides import go_to_slide, has_written_captions, list_slides
 from app.timeline.timeline import TimelineEntry, get_timeline
 from app.views.wallet.payment_history import describe_payment
 from chain.simulation.reorgs import ForkFinder, ObservedReorg, ReorgFinder, find_reorgs
@@ -42,6 +42,10 @@ KINDS = {"change": "change", "attack": "fault"}
 LONGEST_CODE = 800
 """Maximum length that cameras can still read as a QR code on a screen."""
 DIALOG_ROWS = 8
+CAPTION_NOTE_ROWS = 2
+WITHOUT_CAPTIONS = (
+    "It doesn't contain the captions. To share those, send the saved file, which also includes any speaker notes."
+)
 
 
 def ask_moment(app: WalletProgram) -> None:
@@ -99,7 +103,8 @@ def build_share_dialog(app: WalletProgram) -> Dialog:
     lead = _describe_copy(app)
     rows = get_qr_rows(line) if len(line) < LONGEST_CODE else []
     width = len(rows[0]) + 6 if rows else 0
-    if 0 < len(rows) < app.size.height - DIALOG_ROWS and width <= app.size.width:
+    spare_rows = DIALOG_ROWS + (CAPTION_NOTE_ROWS if has_written_captions(app.run_shown) else 0)
+    if 0 < len(rows) < app.size.height - spare_rows and width <= app.size.width:
         as_text = FormButton("As text", lambda _: show_text(app, line), "t")
         return Dialog(Form(title, lead, [QrCode(line)], "OK", others=[as_text], width=width))
     if IS_POSSIBLE:
@@ -133,12 +138,14 @@ def _write_link(app: WalletProgram) -> str:
 
 
 def _describe_copy(app: WalletProgram) -> str:
-    is_story = _is_story(app.run_shown)
+    session = app.run_shown
     if get_site():
-        effect = "plays this story" if is_story else "opens this moment"
-        return f"{ASKED} the link. Paste it into a message: it {effect} in any browser."
-    content = "It plays this story, with its captions." if is_story else "It is the run up to this moment."
-    return f"{ASKED} the line. {content} Others need chainroom: they press {name_key('run.open')} and paste it."
+        effect = "plays this story" if _is_story(session) else "opens this moment"
+        text = f"{ASKED} the link. Paste it into a message: it {effect} in any browser."
+    else:
+        effect = "plays this story" if _is_story(session) else "recreates the run up to this moment"
+        text = f"{ASKED} the line. It {effect}. To open it in chainroom, press {name_key('run.open')} and paste it."
+    return f"{text} {WITHOUT_CAPTIONS}" if has_written_captions(session) else text
 
 
 def _go(app: WalletProgram, moment: TimelineEntry) -> None:

@@ -12,15 +12,14 @@ from app.run.faults.healing import heal
 from app.run.payments.signing_warnings import IRREVERSIBLE
 from app.run.saves.saving import save_session
 from app.run.saves.starting import DEFAULT_SCENARIO, Source
-from app.run.saves.states import find_own, list_states
 from app.run.session import Session
 from app.terminal.shell.accessibility import takes_letters
-from app.terminal.shell.keys_in_force import describe_way, find_key
-from app.terminal.shell.own_run import adopt
+from app.terminal.shell.keys_in_force import find_key
 from app.terminal.timeline.bookmarks import build_share_dialog
 from app.terminal.timeline.follow import FollowPage, follow_transaction
 from app.terminal.timeline.key_card import build_key_card, build_last_card
 from app.terminal.timeline.switching import replay_under
+from app.terminal.timeline.tour_ending import describe_ending, resume_story
 from app.terminal.views.wallet.accounts import get_coins
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import make_wallet, need_account
@@ -51,14 +50,8 @@ HOLDING: Final = (Step.HEAL, Step.UNDONE)
 """Steps at which the clock stops, because the next block could end them before they are read."""
 NEXT: Final = "run.next-caption"
 CLICKER: Final = get_command(NEXT).key
+ENDING_NOTICE_S: Final = 15.0
 PAST: Final = "You are looking at the past."
-
-
-def _is_from_own_network(app: WalletProgram) -> bool:
-    """Return whether the story on screen was made in the user's own run, and not on a visit."""
-    tag = app.run_shown.tag
-    own = find_own(list_states(app.saves), tag.own_id)
-    return own is None or own.tag.family == tag.family
 
 
 class TourGuide:
@@ -260,7 +253,7 @@ class TourGuide:
         session.own_from = 0  # the story is all of the run, for its author as for those who get its line
         save_session(app.saves, session, name)
         self._remember("story", name)
-        await replay_under(app, choose_rival(app.world))
+        await replay_under(app, choose_rival(app.world), is_tour=True)
 
     def _watch(self) -> None:
         name = str(self._app.settings["story"])
@@ -271,17 +264,14 @@ class TourGuide:
             raise ChainroomError(f"The save “{name}” is gone, so the tour goes on with this run.")
 
     async def _finish(self) -> None:
-        """Share the story, let it go on as the user's run, and offer to keep a throwaway key."""
+        """Share the story, return to the run in which it was made, and offer to keep a throwaway key."""
         app = self._app
         self._remember("tour", "over")
         await app.push_screen_wait(build_share_dialog(app))
-        if _is_from_own_network(app):
-            await adopt(app)
-            app.run_shown.is_playing = True
-        else:
-            app.show_notice(f"The tour is over. Press {describe_way(app, 'run.own')} to return to your network.")
+        await resume_story(app)
         if app.wallets.throwaway is not None and await app.push_screen_wait(build_last_card()) == "keep":
             await make_wallet(app)
+        app.show_notice(describe_ending(app), lasts_s=ENDING_NOTICE_S)
 
     def leave(self) -> None:
         """End the tour for good, with a running clock and a whole network."""

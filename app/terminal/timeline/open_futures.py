@@ -15,8 +15,9 @@ from app.run.blocks.index import get_index
 from app.run.futures.balances import compare_balances
 from app.run.futures.branches import compare, find_parting
 from app.run.names import name_run
-from app.run.saves.last_run import continue_state
+from app.run.saves.last_run import build_document, continue_state
 from app.run.saves.run_list import OPEN
+from app.run.saves.run_rows import RunRows
 from app.run.saves.starting import parse_choice
 from app.run.saves.states import SavedState, has_later_state, read_states
 from app.run.session import Session
@@ -32,7 +33,7 @@ LABEL_CELLS: Final = 24
 VALUE_CELLS: Final = 19
 
 
-async def _open_future(app: WalletProgram, key: str) -> Session | None:
+async def open_future(app: WalletProgram, key: str) -> Session | None:
     """Return a future from memory, or else from its save. None if the user cancels. Raises ChainroomError."""
     source = parse_choice(key)
     states = [] if source.kind == OPEN else read_states([app.saves.get_entry(source.name)])
@@ -61,19 +62,20 @@ def _continue_future(saves: Saves, state: SavedState, wait: Wait) -> Session:
 
 async def go_to_future(app: WalletProgram, key: str) -> None:
     """Switch to a future, and keep the one on screen."""
-    if (future := await _open_future(app, key)) is not None:
+    if (future := await open_future(app, key)) is not None:
         await app.switch_future(future)
 
 
 async def compare_future(app: WalletProgram, key: str) -> None:
     """Show where a future and the one on screen diverge, and how they differ."""
-    other = await _open_future(app, key)
+    other = await open_future(app, key)
     if other is None:
         return
     if other.simulation.world.consensus.name != app.world.consensus.name:
         await compare_protocols(app, other)
         return
     one = app.run_shown
+    RunRows(app.saves, build_document(one), one.tag.own_id).pass_names([other])
     parting = find_parting(one, other)
     lead = f"They diverge at {format_clock(parting.time_us)}. {parting.reason}".rstrip()
     if ahead_us := abs(one.now_us - other.now_us):

@@ -33,8 +33,8 @@ class RaceForm(Form):
     RaceForm .message { display: none; }
     """
 
-    def __init__(self, race: Race, notes: Sequence[str], way_to_futures: str, columns: int) -> None:
-        """``notes`` is what a replay couldn't carry over."""
+    def __init__(self, race: Race, notes: Sequence[str], way_to_futures: str, columns: int, *, is_tour: bool) -> None:
+        """``notes`` is what a replay couldn't carry over. The tour offers no choice, as it returns to its own run."""
         self._race = race
         self._heat = race.find_first_heat()
         self._picture = RacePicture()
@@ -50,6 +50,8 @@ class RaceForm(Form):
             FormButton(f"Back to {before}", lambda _: "back", compact=True),
             FormButton(f"Go on with {now}", lambda _: "stay", ENTER, classes="entry", compact=True),
         ]
+        if is_tour:
+            buttons = [FormButton("Continue the tour", lambda _: "back", ENTER, classes="entry", compact=True)]
         if not all(payment.is_from_faucet for payment in race.runs[-1].payments.values()):
             tooltip = f"Watch your latest payment under {now}."
             buttons.insert(0, FormButton("Watch it", lambda _: "watch", "w", tooltip=tooltip, compact=True))

@@ -1,10 +1,12 @@
 """The list of runs: scenarios, recordings, and the user's runs as trees of their futures."""
 
 import os
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+from pathlib import Path
 from typing import Final
 
+import msgspec
 from rich.cells import cell_len
 from textual import events, on
 from textual.content import Content
@@ -19,9 +21,11 @@ from app.base.storage.save_names import SUFFIX, check_name
 from app.base.storage.saves import SaveEntry
 from app.base.text import clean, fit
 from app.run.names import name_time
+from app.run.new_run import warn_of_memory
 from app.run.saves.run_list import CLASS, OPEN, RunList, find_run_key
 from app.run.saves.run_rows import Row, Run
 from app.run.saves.saved_classes import name_serve
+from app.run.saves.scenario_files import SCENARIO_SUFFIX, holds_scenario, read_scenario_source
 from app.run.saves.starting import FILE, LIVE, OWN, Source, parse_choice
 from app.run.saves.states import find_again
 from app.run.saves.tidying import delete_runs, rename_run, rename_save
@@ -29,14 +33,18 @@ from app.run.saves.tree_drawing import draw_lines, measure_width
 from app.run.session import Session
 from app.run.sharing import is_line
 from app.terminal.shell.dialogs import WIDTH, ChoiceDialog, NameDialog
-from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
+from app.terminal.shell.forms import ENTER, Dialog, Form, FormButton, Refused, Values
 from app.terminal.timeline.open_futures import FUTURE, compare_future, go_to_future
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.timeline.left_recording import PRESENT_KEY
 from chain.errors import ChainroomError
 
 COMPARE: Final = "compare"
 """The kind of the result that asks for a comparison with a future."""
+_SCENARIO_FILE: Final = "scenario-file"
+_LEFT_FILE: Final = f"{FILE}/"
+"""The key of the line for a recording that the user has branched from, if that isn't one of the saves."""
 _MIN_LINE_CELLS: Final = 20
 _MIN_TITLE_CELLS: Final = 22
 _FRAME_CELLS: Final = 9
@@ -58,8 +66,8 @@ class OpenDialog(ChoiceDialog):
         presenting = "Open this recording paused and in presenter mode, to step through its captions."
         self._compare = FormButton("Compare", self._choose_comparison, "f3", compact=True, tooltip=comparing)
         self._other = FormButton("Replay", self._choose_other, "f4", compact=True, tooltip="Open it the other way.")
-        self._presenter = FormButton("Present", self._present, "f5", compact=True, tooltip=presenting)
-        self._opener = FormButton("Open", self._choose_line, compact=True, variant="primary")
+        self._presenter = FormButton("Present", self._present, PRESENT_KEY, compact=True, tooltip=presenting)
+        self._opener = FormButton("Open", self._choose_line, ENTER, compact=True, variant="primary")
         buttons = [
             self._compare,
             FormButton("Delete", self._delete_line, "f8", compact=True, tooltip="Delete this run or save."),
@@ -71,7 +79,7 @@ class OpenDialog(ChoiceDialog):
         self._is_for_futures = is_for_futures
         self._is_searching = False
         choices = self._list_runs()
-        current = self._find_open_key() if is_for_futures else self._runs.latest_named
+        current = self._find_open_key() if is_for_futures else self._find_likely_key()
         hint = "type to search, or paste a moment or a file's path"
         super().__init__("Replay or open a run", choices, current or "new/", hint=hint, others=buttons)
 
@@ -80,19 +88,36 @@ class OpenDialog(ChoiceDialog):
         super().show_choices([choice._replace(is_possible=True) for choice in choices], current)
 
     def _list_runs(self) -> list[Choice]:
-        """Read the list. The run on screen takes its number from there, so that the header has the same name."""
+        """Read the list. The open runs take their names from there."""
         app = self.app
         self._runs = RunList(app.saves, app.run_shown, app.list_unsaved())
-        if (row := self._runs.open_row) is not None:
-            app.run_shown.tag.number = row.number
+        self._runs.pass_names(_list_open(app))
         self._names = [clean(row.name) for row in self._runs.rows.values()]
         self._tree_lines = self._draw_trees()
-        return self._runs.choices
+        if app.left_recording is None or self._find_recording_key() != _LEFT_FILE:
+            return self._runs.choices
+        line = Choice(_LEFT_FILE, app.left_recording.name, "recording · not among your saves")
+        return [Choice("", "the recording you left"), line, *self._runs.choices]
+
+    def _find_recording_key(self) -> str:
+        """Return the key of the recording that the user has branched from. Empty if its save has been deleted."""
+        recording = self.app.left_recording
+        if recording is None:
+            return ""
+        return self._runs.find_save_key(recording.link) or ("" if recording.link.identity else _LEFT_FILE)
+
+    def _find_likely_key(self) -> str:
+        """Return the key of the recording behind a branch until that branch is saved, or else of the latest save."""
+        recording = self.app.left_recording
+        shown = self.app.run_shown
+        if recording is not None and recording.is_origin_of(shown) and not shown.tag.save.identity:
+            return self._find_recording_key()
+        return self._runs.latest_named
 
     def _find_open_key(self) -> str:
         """Return the key of the run on screen, or of the save that is being replayed."""
         keys = (key for key, row in self._runs.rows.items() if row is self._runs.open_row)
-        return next(keys, self._find_save_key(self.app.run_shown.tag.save.name))
+        return next(keys, self._runs.find_save_key(self.app.run_shown.tag.save))
 
     def _find_save_key(self, name: str) -> str:
         keys = (key for key, row in self._runs.rows.items() if row.save is not None and row.save.name == name)
@@ -137,7 +162,10 @@ class OpenDialog(ChoiceDialog):
         shown = self.app.run_shown
         is_related = run is not None and run.tag.family == shown.tag.family
         holders = get_holders(self.app, shown.simulation.world) if is_related else None
-        return f"{choice.title}: {self._runs.describe(choice, holders)}"
+        details = self._runs.describe(choice, holders)
+        if (recording := self.app.left_recording) and choice.key == self._find_recording_key():
+            details = f"{PRESENT_KEY} returns to {recording.place} · {details}"
+        return f"{choice.title}: {details}"
 
     @on(events.Resize)
     def on_width_changed(self) -> None:
@@ -158,15 +186,23 @@ class OpenDialog(ChoiceDialog):
         self._other.title = _name_way(other)
         self._opener.title = _name_way(key) if row.run and row.save else "Open"
         self._presenter.display = True
-        self._presenter.display = self._has_room(lambda button: button.title)  # its replay can be presented, too
-        has_keys = self._has_room(_label_with_key)
+        self._presenter.display = self._has_room(())
+        ways = [self._other, self._opener]
+        with_keys = next(filter(self._has_room, (self.form.buttons, [self._presenter, *ways], ways)), ())
         for button in self.form.buttons:
-            button.disabled = not button.display
-            button.label = Content(_label_with_key(button) if has_keys else button.title)
+            button.disabled = not button.display and button is not self._presenter
+            button.label = Content(_label(button, with_keys))
             button.refresh(layout=True)
 
-    def _has_room(self, label: Callable[[FormButton], str]) -> bool:
-        cells = sum(len(label(button)) + _BUTTON_FRAME_CELLS for button in self.form.buttons if button.display)
+    def on_key(self, event: events.Key) -> None:
+        """Keep the key of Present working where its button doesn't fit."""
+        if event.key == PRESENT_KEY and not self._presenter.display:
+            self.form.do(self._present)
+
+    def _has_room(self, with_keys: Sequence[FormButton]) -> bool:
+        """Return whether the buttons fit if some of them show their keys."""
+        labels = (_label(button, with_keys) for button in self.form.buttons if button.display)
+        cells = sum(len(label) + _BUTTON_FRAME_CELLS for label in labels)
         return cells < self._measure_room() + _BUTTON_FRAME_CELLS
 
     def _measure_room(self) -> int:
@@ -185,13 +221,11 @@ class OpenDialog(ChoiceDialog):
         """Return the key of what enter opens and, if the line has both a save and a run, that of the other."""
         key = self._get_key()
         row = self._get_row()
-        if row.run is None or row.save is None or (row.run.is_open and not self._is_for_futures):
+        if row.run is None or row.save is None:
             return key, ""
         replay = f"save/{row.save.name}"
         live = find_run_key(row.run)
-        if self._is_for_futures:
-            return live, replay
-        return (replay, live) if self._is_searching or key == replay else (live, replay)  # a typed name means the save
+        return (replay, live) if key == replay and not self._is_for_futures else (live, replay)
 
     def _find_future(self) -> str | None:
         """Return the key that continues the highlighted run, if that is another future of the one on screen."""
@@ -201,10 +235,11 @@ class OpenDialog(ChoiceDialog):
 
     def _find_comparable(self) -> str | None:
         """Return the same, or the key of the highlighted save's replay, if the run on screen has branched from that."""
-        save = self._get_row().save
-        key = self._get_key() if save is None else f"save/{save.name}"
-        replays = (run for run in self.app.futures if run.replay is not None and run is not self.app.session)
-        keys = (f"{OPEN}/{replay.tag.id}" for replay in replays if key == f"save/{replay.tag.save.name}")
+        key = self._get_key()
+        replays = [run for run in self.app.futures if run.replay is not None and run is not self.app.session]
+        keys = (
+            f"{OPEN}/{run.tag.id}" for run in replays if key == (self._runs.find_save_key(run.tag.save) or _LEFT_FILE)
+        )
         return self._find_future() or next(keys, None)
 
     def choose(self, key: str) -> None:
@@ -231,12 +266,21 @@ class OpenDialog(ChoiceDialog):
         entry = self._find_entry(key)
         return key if entry is None else f"{parse_choice(key).kind}/{find_again(self.app.saves, entry).name}"
 
+    def _read_source(self, key: str) -> Source:
+        """Return what a key opens. Raises StorageError, InvalidScenario."""
+        source = parse_choice(key)
+        if source.kind == _SCENARIO_FILE:
+            return read_scenario_source(read_path(source.name))
+        if key == _LEFT_FILE and (recording := self.app.left_recording):
+            return Source(FILE, recording.link.name, document=msgspec.to_builtins(recording.document))
+        return source
+
     def _find_source(self, key: str) -> Source | None:
         """The user's own run and that of a class open as they were left. Raises Refused, StorageError."""
         row = self._get_row()
         run = row.run
         key = self._update_key(f"{LIVE}/{row.class_save}" if row.class_save else key)
-        source = parse_choice(key)
+        source = self._read_source(key)
         if row.class_save:
             return source._replace(title=row.name)
         if source.kind == CLASS:
@@ -254,7 +298,7 @@ class OpenDialog(ChoiceDialog):
     def _present(self, _: Values) -> Source:
         """Return the highlighted run as a slide show. Raises Refused if the line isn't a saved run."""
         save = self._get_row().save
-        source = parse_choice(self._update_key(self._get_key() if save is None else f"save/{save.name}"))
+        source = self._read_source(self._update_key(self._get_key() if save is None else f"save/{save.name}"))
         if source.kind not in ("save", LIVE, FILE):
             raise Refused("Only a saved run can be presented.")
         return source._replace(kind="save" if source.kind == LIVE else source.kind, is_presented=True)
@@ -311,7 +355,7 @@ class OpenDialog(ChoiceDialog):
         if other and key.startswith(f"{OPEN}/"):  # an open run can't be deleted, but its save can
             self._ask_to_delete(other, "")
         else:
-            self._ask_to_delete(key, other)
+            self._ask_to_delete(key, "" if other.startswith(f"{OPEN}/") else other)
 
     def _get_deletable(self, key: str) -> SaveEntry:
         """Return the save behind a key of the highlighted line. Raises Refused if it can't be deleted now."""
@@ -357,8 +401,8 @@ class OpenDialog(ChoiceDialog):
         files = []
         with suppress(ChainroomError):
             if os.path.isfile(path := read_path(text)):
-                files = [Choice(f"{FILE}/{text.strip()}", "the run in this file", "It is replayed and verified.")]
-                if has_suffix(path.name, SUFFIX):
+                files = [_describe_file(path, text.strip())]
+                if has_suffix(path.name, SUFFIX) or has_suffix(path.name, SCENARIO_SUFFIX):
                     return files
                 if has_suffix(path.name, ".txt") and is_line(content := read_text(text)):
                     text = content
@@ -381,8 +425,14 @@ class OpenDialog(ChoiceDialog):
         return True, line.title == typed, title == typed.casefold(), is_run
 
 
-def _label_with_key(button: FormButton) -> str:
-    return f"{button.title}  {button.key}".rstrip()
+def _label(button: FormButton, with_keys: Sequence[FormButton]) -> str:
+    return f"{button.title}  {button.key}" if button in with_keys else button.title
+
+
+def _describe_file(path: Path, typed: str) -> Choice:
+    if holds_scenario(path):
+        return Choice(f"{_SCENARIO_FILE}/{typed}", "the scenario in this file", "Start a new run of this scenario.")
+    return Choice(f"{FILE}/{typed}", "the run in this file", "Open this file and replay it.")
 
 
 def _is_served(run: Run, class_run: Session | None) -> bool:
@@ -417,4 +467,6 @@ def _open(app: WalletProgram, source: Source) -> None:
     elif source.kind in (FUTURE, COMPARE):
         app.start(go_to_future if source.kind == FUTURE else compare_future, app, source.name)
     elif source.kind != OPEN:
+        if source.scenario is not None and (warning := warn_of_memory(source.scenario)):
+            app.show_notice(warning, "warning")
         app.open_run(source)

@@ -91,10 +91,11 @@ class SlideShow:
         if (location := self._take_change()) is not None:
             start_worker(self._app, partial(self._show, location))
 
-    async def catch_up(self) -> None:
-        """Go to the caption's screen, if it has changed."""
+    async def catch_up(self) -> bool:
+        """Go to the caption's screen if it has changed, and return whether it has."""
         if (location := self._take_change()) is not None:
             await self._show(location)
+        return location is not None
 
     def _take_change(self) -> Location | None:
         """Return the location that is due now, once; None if the screen can stay as it is."""

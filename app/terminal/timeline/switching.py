@@ -88,7 +88,7 @@ async def ask_protocol(app: WalletProgram) -> None:
         await replay_under(app, protocol)
 
 
-async def replay_under(app: WalletProgram, protocol: str) -> None:
+async def replay_under(app: WalletProgram, protocol: str, *, is_tour: bool = False) -> None:
     """Replay the run under a protocol, continue there, and compare the two. The user can cancel."""
     _check_own(app)
     session = app.run_shown
@@ -115,7 +115,7 @@ async def replay_under(app: WalletProgram, protocol: str) -> None:
     app.futures.append(other)
     await app.switch_future(other)
     try:
-        await _show_comparison(app, session, courses, switch.notes)
+        await _show_comparison(app, session, courses, switch.notes, is_tour=is_tour)
     finally:
         app.run_shown.is_playing = was_playing
 
@@ -182,13 +182,13 @@ async def compare_protocols(app: WalletProgram, other: Session) -> None:
 
 
 async def _show_comparison(
-    app: WalletProgram, other: Session, courses: Sequence[RunCourse], notes: Sequence[str]
+    app: WalletProgram, other: Session, courses: Sequence[RunCourse], notes: Sequence[str], *, is_tour: bool = False
 ) -> None:
     """Show both runs, and let the user choose one. ``notes`` is what the replay couldn't carry over."""
     race = Race(courses, get_holders(app, app.world), may_pair=app.size.height >= TALL_ROWS)
-    form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size.width)
+    form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size.width, is_tour=is_tour)
     choice = await app.push_screen_wait(Dialog(form))
-    if choice == "back":
+    if choice == "back" or (is_tour and choice is None):
         await app.switch_future(other)
     elif choice == "watch":
         sent = [payment for payment in courses[-1].payments.values() if not payment.is_from_faucet]

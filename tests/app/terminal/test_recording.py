@@ -95,3 +95,26 @@ def test_recording_mounts_only_the_visible_page(document, still_app, monkeypatch
     png = build_png(svg)
     assert png.startswith(b"\x89PNG")
     assert png != build_png(re.sub("[⠁-⣿]", " ", svg)), "the map is in the picture"
+
+
+@pytest.mark.parametrize("after_us", [0, SECOND])
+@pytest.mark.parametrize(("screen", "text"), [("chain", "Merkle"), ("mempool", "Bids at n00")])
+def test_a_picture_shows_the_page_of_the_closing_caption(still_app, screen, text, after_us) -> None:
+    run = build(read_shipped_scenario("classroom"), 7)
+    run.run_until(TimeUs(60 * SECOND + after_us))
+    earlier = put_location(Bookmark(60 * SECOND, "Earlier words"), Location("network"))
+    closing = put_location(Bookmark(60 * SECOND, "Closing words", "a secret note"), Location(screen))
+    picture = recording.draw_picture(json.loads(json.dumps(record(run, (earlier, closing)))))
+    shown = re.sub(r"<[^>]*>", "", picture).replace("&#160;", " ")
+    assert "Closing words" in shown
+    assert text in shown
+    assert f"#{run.world.get_canonical(run.now_us).height}" in shown
+    assert "secret" not in shown
+
+
+@pytest.mark.parametrize(("name", "has_note"), [("talk.pdf", True), ("talk.JPG", True), ("talk.json", False)])
+def test_an_export_with_another_extension_says_that_it_is_a_save(tmp_path, name, has_note) -> None:
+    result = CliRunner().invoke(cli, ["saves", "export", "first-payment", str(tmp_path / name)])
+    assert result.exit_code == 0
+    assert ("is a save file" in result.stderr and ".png or .svg" in result.stderr) == has_note
+    assert "save file" not in result.stdout

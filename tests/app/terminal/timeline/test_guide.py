@@ -194,7 +194,7 @@ async def test_nothing_is_offered_between_the_dialogs_of_the_race(begun, monkeyp
 
         monkeypatch.setattr(player.app, "switch_future", switch_and_record)
         await player.press("enter")
-        await player.see("Go on with Tendermint")
+        await player.see("Continue the tour")
         assert offers == [""]
         await player.press("enter")
         await player.see("Watch  ↵")

@@ -202,7 +202,7 @@ async def test_a_second_network_of_one_scenario_gets_a_number_that_it_keeps(save
         await player.see("chainroom  quiet (2)")
         work(player.session)
         await player.press("ctrl+q")
-    assert list_own(saves) == {"runs you left, to continue": ["quiet (2)", "quiet"]}
+    assert list_own(saves) == {"other runs": ["quiet (2)", "quiet"]}
 
 
 async def test_renaming_shows_everywhere_at_once_and_deleting_leaves_a_named_save(saves, tmp_path):
@@ -238,14 +238,14 @@ async def test_a_demonstration_is_one_row_that_offers_its_replay_and_its_run(sav
     async with play(tmp_path, (80, 24), ("network",), scenario="classroom") as player:
         assert list_own(saves, player.session) == {"saved by you": ["Week 1"]}
         await player.press("o")
-        await player.see("saved at 0:10 · gone on to 0:20", "Continue  f4", "Replay")
+        await player.see("saved at 0:10 · continued to 0:20", "Continue  f4", "Replay")
         await player.press(key)
         await player.see("chainroom  Week 1")
         assert (player.session.replay is not None) == is_replay
         assert (player.session.end_us >= 20 * SECOND) != is_replay
 
 
-@pytest.mark.parametrize(("keys", "heading"), [((), "runs you left, to continue"), (("f4",), "saved by you")])
+@pytest.mark.parametrize(("keys", "heading"), [((), "other runs"), (("f4",), "saved by you")])
 async def test_a_demonstration_and_its_run_are_deleted_apart(saves, tmp_path, keys, heading):
     demonstration = work(build_session("quiet", 1, None))
     save_session(saves, demonstration, "Week 1")
@@ -322,6 +322,7 @@ async def test_all_buttons_fit_for_a_future_with_a_save(saves, tmp_path, width):
     async with play(tmp_path, (width, 24), ("network",)) as player:
         await player.press(*in_menu("Futures"), "up", "f2", "ctrl+u", *"calm", "enter")
         await player.see("Compare", "Replay  ", "Continue")
+        assert width < 80 or ("Replay  f4" in player.text and "Continue  ↵" in player.text)
 
 
 async def test_a_future_is_compared_by_mouse(saves, tmp_path):
@@ -440,3 +441,48 @@ async def test_the_selected_future_names_its_parent_and_its_last_payment(saves, 
         recipient = Holders(world).describe(others[1].address)
         assert f"branched from “branch at 0:05” · last payment: 5 CR to {recipient}, signed at 0:25" in text
         assert "from monday" not in text
+
+
+def test_an_overwritten_save_is_listed_with_its_writer_and_no_file_changes(saves):
+    first = work(build_session("quiet", 1, None))
+    save_session(saves, first, "story")
+    first.tag.number = 1
+    keep_future(saves, build_document(first))
+    second = continue_document(put_tag(build_document(first), first.tag.copy()), lambda _: None, 10**6)
+    save_session(saves, work(second), "story")
+    second.tag.number = 2
+    second.bookmark("a caption that the save lacks")
+    keep_run(saves, build_document(second))
+    files = {path: path.read_bytes() for path in saves.directory.glob("*.json")}
+    for shown in (first, second):
+        runs = RunList(saves, shown)
+        rows = {row.name: (row.run.tag.id, bool(row.save)) for row in runs.rows.values()}
+        assert rows == {"story": (second.tag.id, True), "story (2)": (first.tag.id, False)}
+    assert files == {path: path.read_bytes() for path in saves.directory.glob("*.json")}
+
+
+async def test_a_run_whose_save_was_overwritten_has_its_number_in_the_header(saves, tmp_path):
+    first = work(build_session("quiet", 1, None))
+    save_session(saves, first, "story")
+    first.tag.number = 1
+    keep_run(saves, build_document(first))
+    first.tag = first.tag.copy()
+    save_session(saves, work(first), "story")
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        await player.see("chainroom  story (2)")
+
+
+async def test_the_path_of_a_scenario_starts_it_or_shows_its_mistake(saves, tmp_path):
+    path = tmp_path / "week3.toml"
+    path.write_text("[network]\nnode = 5\n")
+    async with play(tmp_path, (80, 24), ("network",), scenario="quiet") as player:
+        await player.press("o")
+        await player.type(str(path))
+        await player.see("the scenario in this file")
+        await player.press("enter")
+        await player.see("line 2")
+        path.write_text("[network]\nnodes = 5\n[ledger]\nchain_id = 1\n")
+        await player.press("enter")
+        await player.see("chainroom  week3")
+        assert player.app.world.node_count == 5
+        assert player.session.simulation.scenario.ledger.chain_id == 1

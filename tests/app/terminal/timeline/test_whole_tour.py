@@ -23,7 +23,7 @@ AGAIN_AFTER_S = 3.0
 """Time after which a press is repeated if the program says that it came too fast."""
 OFFERS = re.compile(
     "(Tour|Pay Omar 5 coins|Sign and send|Cut the network and pay again|Heal the network|See what happens next"
-    "|Race it under Tendermint|Go on with Tendermint|Watch your story|Share it|Done|OK|Finish the tour)  ↵"
+    "|Race it under Tendermint|Continue the tour|Watch your story|Share it|Done|OK|Finish the tour)  ↵"
 )
 CAPTION = "You paid Omar 5 CR."
 BESIDE_OTHER_MODULES = """
@@ -96,7 +96,7 @@ def test_enter_alone_goes_through_the_tour_and_its_line_plays_the_story(installe
     home = tmp_path / "newcomer"
     with closing(Terminal(home, columns=80, rows=24, installed=installed)) as terminal:
         assert take_until(terminal, "Cut the network and pay again") == ["Tour", "Pay Omar 5 coins", "Sign and send"]
-        assert "Heal the network" in take_until(terminal, "Go on with Tendermint")
+        assert "Heal the network" in take_until(terminal, "Continue the tour")
         for text in ("The network is cut", "5 CR to Mei", "✕ undone", "undoes", "✔ final"):
             terminal.wait_for(text)
         take_until(terminal, "Watch your story")
@@ -106,6 +106,7 @@ def test_enter_alone_goes_through_the_tour_and_its_line_plays_the_story(installe
         terminal.wait_for("twelve words")
         take(terminal, "Finish the tour")
         terminal.wait_for("live")
+        terminal.wait_for("you are in “my story”. To open the run “under")
         terminal.press("M")
         terminal.wait_for("All commands")
         terminal.press(f"Futures{ENTER}")
