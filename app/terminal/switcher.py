@@ -102,7 +102,7 @@ class Switcher:
         recording = app.left_recording
         if recording is not None and recording.is_origin_of(app.run_shown):
             keys = f"{describe_way(app, 'run.open')}, then {PRESENT_KEY}"
-            return f"To return to {recording.place}, press {keys}. This future will be kept."
+            return f"To return to {recording.position}, press {keys}. This future will be kept."
         if app.offers("run.adopt"):
             return f"To make it your main run, press {describe_way(app, 'run.adopt')}."
         return f"The other one stays open. Press {describe_way(app, 'run.futures')} to go back to it."
@@ -242,7 +242,7 @@ class Switcher:
 
         session = await run_beside(lambda: last_run.open_source(source, app.saves, show_progress))
         if recording := self._find_return(source, session):
-            recording.go_back(session)
+            await run_beside(recording.go_back, session, wait.report)
         elif source.is_presented:
             begin_slides(session)
         for order in source.orders:

@@ -7,9 +7,11 @@ from app.run.session import Session
 from app.run.tag import SaveLink
 from app.timeline.slides import count_reached, go_to_slide, has_slides, list_slides
 from chain.replay import Bookmark, RunDocument
+from chain.snapshot import Report
 
 PRESENT_KEY: Final = "f5"
 """Presents the selected recording in the list of runs."""
+_SLICE_EVENTS: Final = 100
 
 
 class LeftRecording(NamedTuple):
@@ -26,7 +28,7 @@ class LeftRecording(NamedTuple):
     slide_number: int
 
     @property
-    def place(self) -> str:
+    def position(self) -> str:
         """The slide, in words."""
         return f"slide {self.slide_number}" if self.slide_number else "the start"
 
@@ -41,12 +43,20 @@ class LeftRecording(NamedTuple):
             return False
         return bool(self.link.identity) or session.replay.document == self.document
 
-    def go_back(self, session: Session) -> None:
-        """Stop a replay of the recording at the slide. If its caption has changed, stop at the same moment."""
+    def go_back(self, session: Session, report: Report) -> None:
+        """Stop a new replay of the recording at the slide, or at the same moment if its caption has changed.
+
+        The way there is computed first, so that the audience doesn't watch it. Raises ChainroomError.
+        """
+        replay = session.replay
+        at_us = 0 if self.slide is None else self.slide.time_us
+        while replay is not None and not replay.is_finished and session.now_us <= at_us:
+            report(session.now_us / (at_us + 1))
+            replay.advance(_SLICE_EVENTS)
         slide = next((slide for slide in list_slides(session) if slide == self.slide), None)
         go_to_slide(session, slide)
-        if slide is None and self.slide is not None:
-            session.seek(self.slide.time_us)
+        if slide is None:
+            session.seek(at_us)
 
 
 def find_left_recording(session: Session) -> LeftRecording | None:

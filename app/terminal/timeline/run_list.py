@@ -164,7 +164,7 @@ class OpenDialog(ChoiceDialog):
         holders = get_holders(self.app, shown.simulation.world) if is_related else None
         details = self._runs.describe(choice, holders)
         if (recording := self.app.left_recording) and choice.key == self._find_recording_key():
-            details = f"{PRESENT_KEY} returns to {recording.place} · {details}"
+            details = f"{PRESENT_KEY} returns to {recording.position} · {details}"
         return f"{choice.title}: {details}"
 
     @on(events.Resize)
