@@ -19,7 +19,7 @@ from app.cli.scenario_options import scenario_options
 from app.cli.sources import ignore_protocol, is_scenario, read_scenario, refuse_changes, run_to
 from app.cli.wallet import find_account, open_keystore
 from app.run.csv_export import build_csv, make_harmless
-from app.run.faults.verdict_words import describe_failures
+from app.run.faults.verdict_words import describe_failures, describe_notes
 from app.views.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
 from app.views.analytics.readings import Readings
 from app.views.analytics.verdict import NetworkVerdict, build_verdict, describe_weakest, get_mark
@@ -240,8 +240,8 @@ def _print_metrics(report: AnalysisReport, metrics: dict[str, Metric], *, is_sel
 
 def _print_summary(report: AnalysisReport) -> None:
     """Print the verdict, a line for each grade, and then their parts."""
-    if failures := describe_failures(report.run_verdict):
-        for line in (*failures, "", "At the end of the run:"):
+    if sentences := describe_failures(report.run_verdict) + describe_notes(report.run_verdict):
+        for line in (*sentences, "", "At the end of the run:"):
             print_text(line)
     print_text(report.verdict.main.sentence)
     for finding in report.verdict.others:

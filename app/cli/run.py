@@ -40,7 +40,7 @@ from app.cli.sources import (
 from app.cli.traces import print_trace, printing_trace, read_request, trace_options
 from app.run.destroying import Request, write_save
 from app.run.faults.syntax import add_faults, write_fault
-from app.run.faults.verdict_words import describe_failures, format_seconds, name_liveness, name_safety
+from app.run.faults.verdict_words import describe_failures, describe_notes, format_seconds, name_liveness, name_safety
 from app.run.saves.starting import name_chain
 from app.run.sharing import is_line
 from app.run.snapshots.checkpoints import Checkpoints
@@ -131,12 +131,15 @@ def _describe_energy(report: dict[str, Any]) -> str:
 
 
 def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
-    """Print the report of a run as a table, after any failure of safety or liveness."""
+    """Print the report of a run as a table, after any failures and notes on its verdict."""
     verdict = report["verdict"]
-    for sentence in describe_failures(verdict):
+    for sentence in (*describe_failures(verdict), *describe_notes(verdict)):
         print_text(sentence)
+    mark = " (see above)"
+    longest_gap = format_seconds(verdict["longest_gap_seconds"])
     blocks = report["blocks"]
-    limit = " up to the last block" if verdict["halted_seconds"] and blocks["canonical"] else ""
+    limit = " up to the last block" if verdict["halted_seconds"] else ""
+    pace = f", growing every {_show(blocks['interval_mean_seconds'], 's')}{limit}" if blocks["canonical"] else ""
     reorgs = report["reorgs"]
     transactions = report["transactions"]
     finality = report["finality"]
@@ -146,12 +149,12 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
             ("scenario", f"{report['scenario']}, seed {report['seed']}"),
             ("consensus", f"{report['consensus']}, {report['nodes']} node{'s' if report['nodes'] != 1 else ''}"),
             ("time", f"{format_time(round(report['virtual_seconds'] * 10**6))}, in {report['wall_seconds']:.2f} s"),
-            ("safety", name_safety(verdict)),
-            ("liveness", f"{name_liveness(verdict)}, longest gap {format_seconds(verdict['longest_gap_seconds'])}"),
+            ("safety", name_safety(verdict, mark)),
+            ("liveness", f"{name_liveness(verdict, mark)}, longest gap {longest_gap}"),
             (
                 "blocks",
                 f"{blocks['canonical']} canonical, {blocks['stale']} stale ({100 * blocks['stale_rate']:.2f} % of "
-                f"{blocks['proposed']}), growing every {_show(blocks['interval_mean_seconds'], 's')}{limit}",
+                f"{blocks['proposed']}){pace}",
             ),
             ("reorgs", f"{reorgs['count']}, deepest {reorgs['max_depth']}"),
             ("transactions", ", ".join(f"{count} {state}" for state, count in transactions.items())),

@@ -65,6 +65,8 @@ class TrialResult(NamedTuple):
 
     row: Row
     refusals: list[str]
+    notes: dict[str, Any] | None = None
+    """The notes on its verdict, which have no columns; None if the run was cut short."""
 
 
 def compute_scenario_hash(scenario: Scenario) -> str:
@@ -104,7 +106,7 @@ def compute_result(trial: Trial, measures: Sequence[Measure] = _measures) -> Tri
     for measure in measures:
         found = measure(simulation)
         row |= found if isinstance(found, Mapping) else {getattr(measure, "__name__", "measure"): found}
-    return TrialResult(row, describe_refusals(simulation))
+    return TrialResult(row, describe_refusals(simulation), score["notes"])
 
 
 def list_refusals(results: Sequence[TrialResult], varied: Varied) -> list[str]:

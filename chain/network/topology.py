@@ -166,7 +166,7 @@ def _build_regular(parameters: NetworkParameters, seed: int) -> tuple[Pair, ...]
         return tuple((order[index - 1], order[index]) for index in range(nodes))
     for attempt in range(MAX_ATTEMPTS):
         links = _pair_stubs(nodes, degree, seed, attempt)
-        if links is not None and len(_find_parts(nodes, links)) == 1:
+        if links is not None and len(find_parts(nodes, links)) == 1:
             return tuple(links)
     raise InvalidScenario("network.degree", degree, f"a degree that a connected network of {nodes} nodes can have")
 
@@ -220,7 +220,7 @@ def _build_small_world(parameters: NetworkParameters, seed: int) -> tuple[Pair, 
 
 def _join_parts(nodes: int, links: list[Pair], seed: int) -> tuple[Pair, ...]:
     """Return the links, plus one from each smaller connected component to the largest."""
-    parts = sorted(_find_parts(nodes, links), key=lambda part: (-len(part), part[0]))
+    parts = sorted(find_parts(nodes, links), key=lambda part: (-len(part), part[0]))
     for part in parts[1:]:
         one = part[draw_below(seed, len(part), "topology/join", part[0], 0)]
         links = [*links, (one, parts[0][draw_below(seed, len(parts[0]), "topology/join", part[0], 1)])]
@@ -240,7 +240,7 @@ def label_parts(nodes: int, ends: IntArray) -> IntArray:
         labels = lowest[lowest]
 
 
-def _find_parts(nodes: int, links: Iterable[Pair]) -> list[list[int]]:
+def find_parts(nodes: int, links: Iterable[Pair]) -> list[list[int]]:
     """Return the connected components, each with its nodes in ascending order."""
     parts: dict[int, list[int]] = {}
     for node, label in enumerate(label_parts(nodes, np.array([*links], dtype=np.int64).reshape(-1, 2)).tolist()):

@@ -8,6 +8,7 @@ from itertools import pairwise
 from operator import itemgetter
 from typing import Final, NamedTuple
 
+from chain.consensus.aura import AuraRules
 from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedRules
@@ -18,7 +19,9 @@ from chain.consensus.raft import RaftAgent
 from chain.consensus.snowman import SnowmanRules
 from chain.consensus.tendermint_rules import TendermintRules
 from chain.consensus.validators import Holdings
+from chain.simulation import commands as c
 from chain.simulation.facts import is_ancestor, is_never_final
+from chain.simulation.idling import Idling
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.safety import has_fixed_depth
 from chain.simulation.world import World
@@ -34,6 +37,8 @@ SYNC_INTERVALS: Final = 3
 """After this many block intervals, a node that lacks a block is out of sync."""
 FINALITY_EPOCHS: Final = 4
 """Gasper finalizes its first checkpoint after four epochs, and later ones within three."""
+_DISTURBANCES: Final = (c.CutNode, c.CutLink, c.SetLag, c.SetLinkLag, c.HoldMessages, c.TurnByzantine, c.RevokeAccess)
+"""Commands that can hold up a chain, but are not recorded as faults."""
 
 
 class Gap(NamedTuple):
@@ -48,6 +53,15 @@ class Gap(NamedTuple):
     def span_us(self) -> int:
         """Its length."""
         return self.until_us - self.since_us
+
+
+class FinalityDelays(NamedTuple):
+    """How finality fell behind a growing chain."""
+
+    stalls: list[Gap]
+    """The periods in which it stood still."""
+    late_us: int
+    """The greatest age of the newest final block while finality was overdue but kept pace; 0 if it never was."""
 
 
 def is_on_demand(world: World) -> bool:
@@ -104,27 +118,25 @@ def list_halts(world: World, gaps: Sequence[Gap]) -> list[Gap]:
     turn_us = _get_turn_us(world)
     limit_us = HALTED_INTERVALS * turn_us
     unlucky_us = UNLUCKY_INTERVALS * turn_us
+    long = [gap for gap in gaps if gap.span_us > limit_us]
     if isinstance(world.consensus.rules, HashingRules):
-        long = (gap for gap in gaps if gap.span_us > limit_us)
         return [gap for gap in long if gap.span_us > unlucky_us or _lacks_miners(world, gap)]
-    if find_file_name(world.consensus.name):
-        if not is_voted(world):  # its blocks may come at random times
-            limit_us = unlucky_us
-        if all(record.block.transactions for record in world.tree.records[1:]):  # it may wait for payments
-            gaps = [_leave_out_idle_time(world, gap) for gap in gaps]
-    return [gap for gap in gaps if gap.span_us > limit_us]
+    if find_file_name(world.consensus.name):  # without votes, its blocks may come at random times
+        return _leave_out_idle_time(world, long, limit_us if is_voted(world) else unlucky_us)
+    return [gap for gap in long if gap.span_us > unlucky_us or not _skips_stopped_proposers(world, gap)]
 
 
-def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
-    """Return the periods in which the chain grew, but finality stood still: it was overdue, or had no quorum."""
+def measure_finality_delays(world: World, gaps: Sequence[Gap]) -> FinalityDelays:
+    """Return when finality stood still although the chain grew, and how late it was at other times."""
     rules = world.consensus.rules
     is_own_depth = rules.finality is Finality.DEPTH and find_file_name(world.consensus.name)
     if is_never_final(world) or is_voted(world) or has_fixed_depth(world) or is_own_depth:
-        return []
+        return FinalityDelays([], 0)
     power = rules.get_holdings(world.get_canonical().state, world.consensus.agents)
     limit_us = HALTED_INTERVALS * _get_turn_us(world)
     max_age_us = count_intervals_to_finality(world, len(power.amounts)) * rules.interval_us + limit_us
     stalls = []
+    late_us = 0
     final = world.tree.records[0]
     first = 0
     for number, gap in enumerate(gaps):
@@ -136,21 +148,50 @@ def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
         recent = gaps[max(first, number - HALTED_INTERVALS) : number + 1]
         has_grown = number - first > HALTED_INTERVALS
         is_long = wait.span_us > limit_us
-        is_overdue = is_long and has_grown and _measure_final_age_us(world, recent) > max_age_us
+        waited = gaps[first : number + 1]
+        age_us = _measure_final_age_us(world, recent) if is_long and has_grown else 0
+        is_overdue = age_us > max_age_us
+        is_paused = is_overdue and not _keeps_pace(world, power, waited, age_us - max_age_us)
         is_growing = gap.span_us <= limit_us  # otherwise the halt says it all
         is_blocked = is_long and is_waiting and is_growing and _lacks_quorum(world, power, world.now_us)
-        if is_overdue or is_blocked or _grew_without_quorum(world, power, gaps[first : number + 1], limit_us):
+        if is_paused or is_blocked or _grew_without_quorum(world, power, waited, limit_us):
             stalls.append(wait)
+        elif is_overdue and latest.height:
+            late_us = max(late_us, age_us)
         final = latest
         first = number + 1
-    return stalls
+    return FinalityDelays(stalls, late_us)
+
+
+def list_finality_stalls(world: World, gaps: Sequence[Gap]) -> list[Gap]:
+    """Return the periods in which the chain grew, but finality stood still."""
+    return measure_finality_delays(world, gaps).stalls
+
+
+def _keeps_pace(world: World, power: Holdings, waited: Sequence[Gap], overdue_us: int) -> bool:
+    """Return whether overdue finality is merely trailing the chain, given the gaps since it last advanced.
+
+    If an epoch's deciding votes are included only in the next epoch, Gasper still finalizes, but up to an epoch after
+    it is due. This is normal with few validators, unequal stakes or some stake offline. Likewise, delegated producers
+    may need one more round if some of them are offline.
+    """
+    epoch_us = _get_epoch_us(world)
+    if sum(gap.span_us for gap in waited) <= epoch_us + HALTED_INTERVALS * _get_turn_us(world):
+        return True
+    rules = world.consensus.rules
+    grace_us = len(power.nodes) * _get_turn_us(world) if isinstance(rules, DelegatedRules) else epoch_us
+    return overdue_us <= grace_us and not any(_lacks_quorum(world, power, gap.until_us) for gap in waited)
+
+
+def _get_epoch_us(world: World) -> int:
+    """Return the time between two advances of finality; 0 if any block can advance it."""
+    rules = world.consensus.rules
+    return rules.constants.slots_per_epoch * rules.interval_us if isinstance(rules, GasperRules) else 0
 
 
 def _grew_without_quorum(world: World, power: Holdings, gaps: Sequence[Gap], limit_us: int) -> bool:
     """Return whether the quorum was missing for so long that finality would otherwise have advanced."""
-    rules = world.consensus.rules
-    epoch_us = rules.constants.slots_per_epoch * rules.interval_us if isinstance(rules, GasperRules) else 0
-    tolerated_us = max(limit_us, epoch_us)
+    tolerated_us = max(limit_us, _get_epoch_us(world))
     if sum(gap.span_us for gap in gaps) <= tolerated_us:
         return False
     spans_us = [gap.span_us for gap in gaps if _lacks_quorum(world, power, gap.until_us)]
@@ -200,6 +241,43 @@ def _is_anyone_mining(world: World, at_us: TimeUs) -> bool:
     return any(miner is not None and miner.get_hash_rate(at_us) for miner in miners)
 
 
-def _leave_out_idle_time(world: World, gap: Gap) -> Gap:
-    payments = world.transactions.get_recent(gap.since_us, gap.until_us)
-    return gap._replace(since_us=payments[0].submitted_us if payments else gap.until_us)
+def _leave_out_idle_time(world: World, gaps: Sequence[Gap], limit_us: int) -> list[Gap]:
+    """Return the gaps that exceed a limit, without the time in which a protocol that waits for payments had none."""
+    long = [gap for gap in gaps if gap.span_us > limit_us]
+    if not long:
+        return []
+    idling = Idling(world, limit_us)
+    if idling.makes_idle_blocks():
+        return long
+    return [
+        Gap(since_us, until_us, is_ongoing=gap.is_ongoing and until_us == gap.until_us)
+        for gap in long
+        for since_us, until_us in idling.iter_unexcused(gap.since_us, gap.until_us)
+        if until_us - since_us > limit_us
+    ]
+
+
+def _skips_stopped_proposers(world: World, gap: Gap) -> bool:
+    """Return whether proposers take turns, and all that was wrong in a gap is that a tolerated share was stopped."""
+    rules = world.consensus.rules
+    if not isinstance(rules, AuraRules | DelegatedRules | GasperRules | TendermintRules) or _is_disturbed(world, gap):
+        return False
+    power = rules.get_holdings(world.get_canonical(gap.since_us).state, world.consensus.agents)
+    total = sum(power.amounts)
+    holders = list(zip(power.nodes, power.amounts, strict=True))
+    least = min(
+        sum(amount for node, amount in holders if world.network.links.is_online(node, at_us))
+        for at_us in range(gap.since_us, gap.until_us, _get_turn_us(world))
+    )
+    return rules.get_quorum(total).amount <= least < total
+
+
+def _is_disturbed(world: World, gap: Gap) -> bool:
+    """Return whether anything but stopped nodes may have caused a gap."""
+    faults = (fault for fault in world.faults if fault.since_us < gap.until_us and gap.since_us < fault.until_us)
+    if any(not isinstance(fault.command, c.Stop | c.Traffic) for fault in faults):
+        return True
+    return any(
+        isinstance(command, _DISTURBANCES) and world.history.records[index].time_us < gap.until_us
+        for index, command in world.history.commands.items()
+    )

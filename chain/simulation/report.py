@@ -11,13 +11,15 @@ import numpy as np
 
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.simulation.facts import compute_wait, find_resumption, find_split_off
+from chain.simulation.facts import compute_wait, find_resumption, find_split_off, is_never_final
 from chain.simulation.faults import ActiveFault
-from chain.simulation.halts import list_finality_stalls, list_gaps, list_halts
+from chain.simulation.halts import compute_sync_delay_us, list_gaps, list_halts, measure_finality_delays
 from chain.simulation.joining import Joining
 from chain.simulation.reorgs import find_reorgs
 from chain.simulation.safety import count_lost_finals, counts_signers, list_conflicting_finals
 from chain.simulation.simulation import Simulation
+from chain.simulation.thefts import count_displaced, count_rewritten, list_abandoned, list_thefts
+from chain.simulation.waiting import list_passed_over
 from chain.simulation.world import World
 from chain.units import MILLISECOND, NEVER, SECOND, TimeUs
 
@@ -56,7 +58,8 @@ def compute_verdict(world: World) -> dict[str, Any]:
     lost = count_lost_finals(world, path)
     is_guaranteed = world.consensus.rules.finality is not Finality.DEPTH
     gaps = list_gaps(world, canonical)
-    halts = {"blocks": list_halts(world, gaps), "finality": list_finality_stalls(world, gaps)}
+    delays = measure_finality_delays(world, gaps)
+    halts = {"blocks": list_halts(world, gaps), "finality": delays.stalls}
     return {
         "conflicting_final_blocks": lost if is_guaranteed else 0,
         "lost_confirmed_blocks": 0 if is_guaranteed else lost,
@@ -76,6 +79,34 @@ def compute_verdict(world: World) -> dict[str, Any]:
             for kind, periods in halts.items()
             for gap in periods
         ],
+        "notes": _compute_notes(world, path, delays.late_us),
+    }
+
+
+def _compute_notes(world: World, path: list[BlockRecord], late_us: int) -> dict[str, Any]:
+    """Return the facts that qualify a verdict, without making the run a failure."""
+    thefts = list_thefts(world)
+    abandoned = list_abandoned(world, path)
+    waiting = list_passed_over(world, path, compute_sync_delay_us(world))
+    return {
+        "has_blocks": len(path) > 1,
+        "has_finality": not is_never_final(world),
+        "confirmation_depth": world.consensus.depth if world.consensus.rules.finality is Finality.DEPTH else 0,
+        "double_spends": [
+            {"at_seconds": theft.since_us / SECOND, "confirmations": theft.command.confirmations}
+            for theft in thefts
+            if theft.has_succeeded()
+        ],
+        "displaced_payments": count_displaced(world, path[-1], abandoned, thefts),
+        "rewritten_blocks": count_rewritten(world, path, abandoned),
+        "skipped_events": [
+            {"at_seconds": record.time_us / SECOND, "reason": record.reason}
+            for record in world.history.records
+            if record.kind == "refused-command"
+        ],
+        "waiting_payments": len(waiting),
+        "longest_wait_seconds": (world.now_us - waiting[0].submitted_us) / SECOND if waiting else 0.0,
+        "late_finality_seconds": late_us / SECOND,
     }
 
 

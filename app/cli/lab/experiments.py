@@ -40,10 +40,10 @@ from app.cli.sources import (
 from app.run.commands.caveats import list_caveats
 from app.run.saves.starting import list_scenarios
 from app.views.lab.cluster import WorkInterrupted
-from app.views.lab.scoreboard import MEASURES, describe_failed_runs
+from app.views.lab.scoreboard import MEASURES, describe_failed_runs, describe_noted_runs
 from app.views.lab.sweep_plot import choose_plot, draw_sweep
 from app.views.lab.sweep_table import read_table, write_table
-from app.views.lab.sweep_verdict import describe_unmeasured, list_failures
+from app.views.lab.sweep_verdict import describe_sweep_notes, describe_unmeasured, list_failures
 from app.views.lab.workers import work_on
 from chain.consensus.protocol_file import find_file_name
 from chain.errors import InvalidInput
@@ -119,7 +119,8 @@ def compare_protocols(
     if failures:
         legend.append("! marks an average from a run that failed. It does not show how fast the protocol is.")
     legend += notes
-    print_result(as_json, comparison.scores, *failures, build_table(comparison.scores), *legend)
+    verdicts = failures + describe_noted_runs(comparison.scores)
+    print_result(as_json, comparison.scores, *verdicts, build_table(comparison.scores), *legend)
 
 
 def _is_given(option: str) -> bool:
@@ -228,8 +229,9 @@ def sweep_settings(
         rows, computed = fill_table(table, columns, trials, dask)
     except WorkInterrupted as error:
         raise WorkInterrupted(f"{error} The same command continues the sweep in {table}.") from None
-    for failure in list_failures(rows):
-        print_text(to_sentence(failure))
+    verdict_notes = describe_sweep_notes(computed, len(rows), has_events=any(run.event for run in combinations))
+    for sentence in (*map(to_sentence, list_failures(rows)), *verdict_notes):
+        print_text(sentence)
     print_text(f"{plural(len(rows), 'row')} in {table}")
     if unmeasured := describe_unmeasured(rows):
         note(f"{unmeasured} To measure them, name a new file with --csv.")
@@ -243,7 +245,7 @@ def sweep_settings(
         if key not in idle:
             note(f"All values of {key} gave the same {result}.")
     if svg is not None:
-        write_new(svg, draw_sweep(described.title, rows, list(varied), x, y).encode())
+        write_new(svg, draw_sweep(described.title, rows, list(varied), x, y, verdict_notes=verdict_notes).encode())
 
 
 def fill_table(
@@ -310,6 +312,6 @@ def _repeat_events(finished: Sequence[Trial]) -> list[TrialResult]:
     results = []
     with show_progress("checking events", len(shortened)) as advance:
         for result in work_on(shortened, compute_result):
-            results.append(result)
+            results.append(result._replace(notes=None))
             advance(len(results))
     return results

@@ -9,11 +9,9 @@ from app.run.attacks.base import get_share
 from chain.adversary.double_spending import GIVEN_UP, DoubleSpending
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.block_tree import BlockRecord
-from chain.ledger.actions import Transfer
-from chain.node.transaction_records import TransactionRecord
 from chain.simulation import commands as c
-from chain.simulation.double_spend_attack import get_people
-from chain.simulation.facts import find_reversed_payments, is_ancestor
+from chain.simulation.facts import find_reversed_payments
+from chain.simulation.thefts import Theft, find_payment
 from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
 
@@ -40,24 +38,8 @@ ROBBED: Final = (PurchasePhase.REVERSED_BY_THIEF, PurchasePhase.REVERSED_BY_NETW
 
 
 @dataclass(frozen=True)
-class Purchase:
-    """A double spend at one moment."""
-
-    world: World
-    command: c.DoubleSpend
-    payment: TransactionRecord
-    since_us: TimeUs
-    at_us: TimeUs
-
-    @property
-    def home(self) -> NodeId:
-        """The merchant's node."""
-        return NodeId(self.command.victim % self.world.node_count)
-
-    @cached_property
-    def head(self) -> BlockRecord:
-        """The head of the merchant's node."""
-        return self.world.view(self.home, self.at_us).get_head()
+class Purchase(Theft):
+    """A double spend at one moment, with the state of the race."""
 
     @cached_property
     def fork(self) -> BlockRecord:
@@ -67,27 +49,9 @@ class Purchase:
         return self.world.view(NodeId(self.command.node), self.since_us).heaviest()
 
     @cached_property
-    def confirmations(self) -> int:
-        """The payment's confirmations on the merchant's chain."""
-        return self.count_confirmations(self.head)
-
-    @cached_property
     def share(self) -> float:
         """The thief's share of the hash rate when the attack began."""
         return get_share(self.world, self.command.node, self.since_us)
-
-    @cached_property
-    def is_delivered(self) -> bool:
-        """Whether the merchant has seen enough confirmations, now or on a branch that was lost later."""
-        tree = self.world.tree
-        heights = {tree.records[index].height + self.command.confirmations - 1 for index in self.payment.blocks}
-        for record in tree.records[tree.count_published(self.since_us) : tree.count_published(self.at_us)]:
-            known_us = TimeUs(int(record.known_us[self.home]))
-            if record.height in heights and known_us <= self.at_us:
-                head = self.world.view(self.home, known_us).get_head()
-                if self.count_confirmations(head) >= self.command.confirmations:
-                    return True
-        return self.confirmations >= self.command.confirmations
 
     @cached_property
     def phase(self) -> PurchasePhase:
@@ -120,20 +84,6 @@ class Purchase:
         if isinstance(agent, DoubleSpending) and self.world.setup.rules_version >= 5:
             found_us += agent.abandoned_us
         return sum(time_us <= self.at_us for time_us in found_us)
-
-    def count_confirmations(self, head: BlockRecord) -> int:
-        """Return the payment's confirmations on a chain."""
-        for index in self.payment.blocks:
-            block = self.world.tree.records[index]
-            if is_ancestor(self.world, block, head):
-                return head.height - block.height + 1
-        return 0
-
-    def is_replaced(self, head: BlockRecord) -> bool:
-        """Return whether a chain has another transaction of the thief in the payment's place."""
-        signed = self.payment.signed
-        next_nonce = self.world.ledger.state(head.hash).get_account(signed.sender).nonce
-        return next_nonce > signed.transaction.nonce and not self.count_confirmations(head)
 
     def _name_reversal(self, *, is_delivered: bool) -> PurchasePhase:
         if not is_delivered:
@@ -174,15 +124,5 @@ class Purchase:
 
 def find_purchase(world: World, command: c.DoubleSpend, since_us: TimeUs, at_us: TimeUs) -> Purchase | None:
     """Return the purchase that a command began at ``since_us``; None if the thief's node refused the payment."""
-    people = get_people(world)
-    thief = people[command.node].address
-    recipient = command.account or people[command.victim].address
-    records = world.transactions.records
-    purchases = []
-    for record in records[records.count_submitted(since_us - 1) : records.count_submitted(since_us)]:
-        action = record.signed.transaction.action
-        is_purchase = isinstance(action, Transfer) and action.recipient == recipient and action.amount == command.amount
-        if is_purchase and record.signed.sender == thief:
-            purchases.append(record)
-    payment = max(purchases, key=lambda record: record.signed.transaction.nonce, default=None)  # not one sent again
+    payment = find_payment(world, command, since_us)
     return None if payment is None else Purchase(world, command, payment, since_us, at_us)

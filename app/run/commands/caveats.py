@@ -1,13 +1,17 @@
-"""Notes on events that don't do what their author may expect: they come too late, or meet a simplification."""
+"""Notes on the events, accounts and links of a scenario that don't do what their author may expect."""
 
 from collections.abc import Iterable
+from typing import Final
 
 from app.base.formatting import plural
 from app.run.protocols.presentation import find_presentation
+from chain.network.topology import find_parts
 from chain.scenario import Scenario, get_consensus_parameters
 from chain.simulation.commands import ClockSkew, Command
 from chain.simulation.fault_base import read_span
 from chain.units import Span
+
+MAX_NAMED_NODES: Final = 5
 
 
 def describe_simplification(command: Command, protocol: str) -> str:
@@ -21,10 +25,12 @@ def describe_simplification(command: Command, protocol: str) -> str:
 
 
 def list_caveats(runs: Iterable[Scenario], until_us: int) -> list[str]:
-    """Return the notes on the events of some runs that end at a time, each note once."""
+    """Return the notes on some runs that end at a time, each note once."""
     notes = []
     for run in runs:
         protocol = get_consensus_parameters(run).protocol
+        notes += _describe_repeated_accounts(run)
+        notes.append(_describe_disconnection(run))
         notes.append(_describe_late_events(run, until_us))
         notes += [describe_simplification(event.command, protocol) for event in run.event if event.at <= until_us]
     return [note for note in dict.fromkeys(notes) if note]
@@ -39,3 +45,31 @@ def _describe_late_events(scenario: Scenario, until_us: int) -> str:
     name = first.command.__struct_config__.tag
     others = f" and {plural(len(late) - 1, 'further event')}" if len(late) > 1 else ""
     return f"The run ends at {Span(until_us)}, so it never reaches the event '{name}' at {first.at}{others}."
+
+
+def _describe_repeated_accounts(scenario: Scenario) -> list[str]:
+    balances: dict[str, list[int]] = {}
+    for account in scenario.account:
+        balances.setdefault(account.address.lower(), []).append(account.coins)
+    return [
+        f"[[account]] lists {address} {len(coins)} times. Only its last balance, {plural(coins[-1], 'coin')}, is used."
+        for address, coins in balances.items()
+        if len(coins) > 1
+    ]
+
+
+def _describe_disconnection(scenario: Scenario) -> str:
+    """Return which nodes an explicit topology leaves apart from its largest part; empty if it is connected."""
+    network = scenario.network
+    if network.topology != "explicit":
+        return ""
+    largest, *others = sorted(find_parts(network.nodes, network.edges), key=len, reverse=True)
+    if not others:
+        return ""
+    apart = sorted(node for part in others for node in part)
+    names = ", ".join(f"n{node:02d}" for node in apart[:MAX_NAMED_NODES])
+    if unnamed := apart[MAX_NAMED_NODES:]:
+        names += f" and {plural(len(unnamed), 'other node')}"
+    hint = " Nodes are numbered from 0." if [0] in others else ""
+    lack = f"no path leads from n{min(largest):02d} to {names}"
+    return f"network.edges splits the network into {len(others) + 1} parts: {lack}.{hint}"

@@ -6,6 +6,7 @@ whose form it has, and any field can be given as ``name=value``. The remaining w
 
 import re
 from collections.abc import Callable, Iterable, Iterator
+from itertools import zip_longest
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -37,7 +38,9 @@ def parse_fault(text: str) -> c.AnyFault:
     kind = c.FAULTS[name]
     values: dict[str, Any] = {}
     location = []
-    for word in words:
+    for word, following in zip_longest(words, words[1:], fillvalue=""):
+        if word == "by" and "by" in _match_parameters(kind, following):  # as in "lag n02 by 12s"
+            continue
         if matches := _match_parameters(kind, word):
             key = next((key for key in matches if key not in values), next(iter(matches)))
             values[key] = matches[key]

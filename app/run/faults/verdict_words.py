@@ -1,12 +1,15 @@
 """The words for whether a run stayed safe and kept going. The figures are those of ``compute_verdict``."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple
 
 from app.base.formatting import format_clock, format_span, plural
+from chain.simulation.waiting import MANY_BLOCKS
 from chain.units import SECOND
 
 Verdict = Mapping[str, Any]
+Notes = Mapping[str, Any]
+NOTE_MARK: Final = "*"
 
 
 class _HaltWords(NamedTuple):
@@ -27,22 +30,40 @@ def describe_failures(verdict: Verdict) -> list[str]:
     return [sentence for sentence in sentences if sentence]
 
 
-def name_safety(verdict: Verdict) -> str:
-    """Return a few words on safety, for a table."""
+def describe_notes(verdict: Verdict) -> list[str]:
+    """Return a sentence for each fact that qualifies a verdict without being a failure."""
+    notes = verdict["notes"]
+    return [*_iter_safety_notes(notes), *_iter_liveness_notes(notes), *_iter_skipped(notes)]
+
+
+def name_safety(verdict: Verdict, mark: str = NOTE_MARK) -> str:
+    """Return a few words on safety, for a table. ``mark`` refers the reader to a note."""
     if verdict["conflicting_final_blocks"]:
         return "finality broken"
     if verdict["lost_confirmed_blocks"]:
         return "deep split" if verdict["conflicting_nodes"] else "deep reorg"
-    return "held"
+    notes = verdict["notes"]
+    if not notes["has_finality"]:
+        name = "not promised"
+    elif depth := notes["confirmation_depth"]:
+        name = f"held at depth {depth}"
+    else:
+        name = "held"
+    return name + mark if notes["skipped_events"] or any(_iter_safety_notes(notes)) else name
 
 
-def name_liveness(verdict: Verdict) -> str:
-    """Return a few words on liveness, for a table."""
+def name_liveness(verdict: Verdict, mark: str = NOTE_MARK) -> str:
+    """Return a few words on liveness, for a table. ``mark`` refers the reader to a note."""
     if verdict["halted_seconds"]:
         return "halted"
     if verdict["finality_stuck_seconds"]:
         return "finality stuck"
-    return "held" if verdict["final_blocks"] else "no final block"  # the run may be too short to tell
+    notes = verdict["notes"]
+    if notes["has_finality"]:
+        name = "held" if verdict["final_blocks"] else "no final block"  # the run may be too short to tell
+    else:
+        name = "held for blocks" if notes["has_blocks"] else "no block"
+    return name + mark if notes["skipped_events"] or any(_iter_liveness_notes(notes)) else name
 
 
 def format_seconds(seconds: float) -> str:
@@ -69,7 +90,43 @@ def _describe_halts(verdict: Verdict, kind: str) -> str:
     words = _HALT_WORDS[kind]
     lead = words.ongoing if halts[-1]["is_ongoing"] else words.over
     longest = max(halts, key=lambda halt: halt["seconds"])
-    start = format_clock(round(longest["from_seconds"] * SECOND))[:-4]
+    start = _format_moment(longest["from_seconds"])
     end = " to the end" if longest["is_ongoing"] else ""
     others = f" (the longest of {len(halts)} such periods)" if len(halts) > 1 else ""
     return f"{lead}: {words.lack} for {format_seconds(longest['seconds'])}, from {start}{end}{others}."
+
+
+def _iter_safety_notes(notes: Notes) -> Iterator[str]:
+    if thefts := notes["double_spends"]:
+        waited = plural(max(theft["confirmations"] for theft in thefts), "confirmation")
+        if len(thefts) == 1:
+            yield f"A double spend succeeded: a merchant lost a payment after waiting for {waited}."
+        else:
+            yield f"{len(thefts)} double spends succeeded: merchants lost payments after waiting for up to {waited}."
+    if count := notes["displaced_payments"]:
+        payments = plural(count, "payment")
+        yield f"Double spending undid {payments} that had been confirmed on a competing branch."
+    if count := notes["rewritten_blocks"]:
+        yield f"History was rewritten: a branch signed with old keys replaced {plural(count, 'block')}."
+
+
+def _iter_liveness_notes(notes: Notes) -> Iterator[str]:
+    if count := notes["waiting_payments"]:
+        payments = f"{plural(count, 'valid payment')} {'was' if count == 1 else 'were'}"
+        longest = format_seconds(notes["longest_wait_seconds"])
+        yield f"{payments} still waiting after {MANY_BLOCKS} or more blocks. The longest wait was {longest}."
+    if seconds := notes["late_finality_seconds"]:
+        yield f"Finality was late: while it was advancing, it trailed the chain by up to {format_seconds(seconds)}."
+
+
+def _iter_skipped(notes: Notes) -> Iterator[str]:
+    if events := notes["skipped_events"]:
+        first = _format_moment(events[0]["at_seconds"])
+        if len(events) == 1:
+            yield f"The event at {first} could not be applied, so the verdict does not cover it."
+        else:
+            yield f"{len(events)} events from {first} on could not be applied, so the verdict does not cover them."
+
+
+def _format_moment(seconds: float) -> str:
+    return format_clock(round(seconds * SECOND))[:-4]

@@ -12,7 +12,14 @@ from app.base.commands import name_key
 from app.base.formatting import format_count
 from app.base.models import Cell, Column, Explanation, Table
 from app.run.csv_export import build_csv
-from app.run.faults.verdict_words import describe_failures, format_seconds, name_liveness, name_safety
+from app.run.faults.verdict_words import (
+    NOTE_MARK,
+    describe_failures,
+    describe_notes,
+    format_seconds,
+    name_liveness,
+    name_safety,
+)
 from app.run.protocols.presentation import find_presentation
 
 Score = dict[str, Any]
@@ -100,6 +107,15 @@ def describe_failed_runs(scores: Sequence[Score]) -> list[str]:
     return [f"{name_protocol(score['protocol'])} · {' '.join(describe_failures(score))}" for score in failed]
 
 
+def describe_noted_runs(scores: Sequence[Score]) -> list[str]:
+    """Return a line for each note on the verdicts, with the protocols to which it applies."""
+    names: dict[str, list[str]] = {}
+    for score in scores:
+        for sentence in describe_notes(score):
+            names.setdefault(sentence, []).append(name_protocol(score["protocol"]))
+    return [f"{NOTE_MARK} {', '.join(protocols)} · {sentence}" for sentence, protocols in names.items()]
+
+
 def _compute_hourly_energy(score: Score) -> float | None:
     """Return the real network's energy in kWh per hour, which doesn't depend on the length of the comparison."""
     energy_kwh = score.get("energy_real_kwh")
@@ -148,7 +164,7 @@ def build_scores_csv(scores: Sequence[Score]) -> str:
         for key, value in score.items():
             if key == "majority_cost":
                 row |= {f"majority_{name}": part for name, part in value.items()}
-            elif key != "halts":
+            elif key not in ("halts", "notes"):
                 row[key] = value
         rows.append({key: "" if value is None else str(value) for key, value in row.items()})
     columns = list(rows[0])

@@ -39,7 +39,9 @@ def choose_plot(scenario: Scenario, varied: Mapping[str, Sequence[str]]) -> str:
     return f"{keys[-1] if len(keys) == 1 or (keys and not has_capacity) else 'capacity_per_s'},stale_rate"
 
 
-def draw_sweep(title: str, all_rows: Sequence[Row], varied: Sequence[str], x: str, y: str) -> str:
+def draw_sweep(
+    title: str, all_rows: Sequence[Row], varied: Sequence[str], x: str, y: str, *, verdict_notes: Sequence[str] = ()
+) -> str:
     """Return an SVG with a point per combination, and notes on runs that failed or lack values. Raises InvalidInput."""
     rows = [row for row in all_rows if _has_values(row, x, y)]
     if not rows:
@@ -68,7 +70,7 @@ def draw_sweep(title: str, all_rows: Sequence[Row], varied: Sequence[str], x: st
         series.append(DataSeries(name, tuple(sorted(points)), has_line=not across.words, flagged=tuple(flagged)))
     combinations = [group for groups in curves.values() for group in groups.values()]
     notes = _list_notes(combinations, [*keys, "seed"] if along == "seed" else keys, x, y)
-    return build_svg(title, across.label, up.label, series, words=across.words, notes=notes)
+    return build_svg(title, across.label, up.label, series, words=across.words, notes=[*notes, *verdict_notes])
 
 
 def _has_values(row: Row, x: str, y: str) -> bool:

@@ -5,13 +5,22 @@ from contextlib import suppress
 from typing import Final
 
 from app.base.formatting import plural
-from chain.lab.sweep import VERDICT_COLUMNS, Row
+from app.run.faults.verdict_words import format_seconds
+from chain.lab.sweep import VERDICT_COLUMNS, Row, TrialResult
+from chain.simulation.waiting import MANY_BLOCKS
 
 _FAILURES: Final = {
     "conflicting_final_blocks": "final blocks conflicted",
     "lost_confirmed_blocks": "a fork went beyond the confirmation depth",
     "halted_seconds": "the chain halted",
     "finality_stuck_seconds": "finality was stuck",
+}
+_NOTES: Final = {
+    "double_spends": "A double spend succeeded",
+    "displaced_payments": "Double spending undid a confirmed payment",
+    "rewritten_blocks": "History was rewritten with old keys",
+    "late_finality_seconds": "Finality was late",
+    "skipped_events": "An event could not be applied",
 }
 
 
@@ -26,6 +35,26 @@ def list_failures(rows: Sequence[Row]) -> list[str]:
     runs = plural(len(measured), "run" if len(measured) == len(rows) else "measured run")
     counts = {words: sum(_is_positive(row[column]) for row in measured) for column, words in _FAILURES.items()}
     return [f"{words} in {count} of {runs}" for words, count in counts.items() if count]
+
+
+def describe_sweep_notes(results: Sequence[TrialResult], row_count: int, *, has_events: bool) -> list[str]:
+    """Return a sentence for each kind of note on the runs that were just computed, out of ``row_count`` in all."""
+    noted = [result.notes for result in results if result.notes is not None]
+    resumed = row_count - len(noted)
+    runs = plural(len(noted), "new run" if resumed else "run")
+    counts = {words: sum(bool(notes[key]) for notes in noted) for key, words in _NOTES.items()}
+    counts["The protocol promised no finality"] = sum(not notes["has_finality"] for notes in noted)
+    sentences = [f"{words} in {count} of {runs}." for words, count in counts.items() if count]
+    if waiting := [notes["waiting_payments"] for notes in noted if notes["waiting_payments"]]:
+        longest = format_seconds(max(notes["longest_wait_seconds"] for notes in noted))
+        sentences += [
+            f"Valid payments were still waiting after {MANY_BLOCKS} or more blocks in {len(waiting)} of {runs}.",
+            f"Up to {plural(max(waiting), 'payment')} waited in one run, and the longest wait was {longest}.",
+        ]
+    if resumed and (sentences or has_events):
+        earlier = plural(resumed, "earlier run")
+        sentences.append(f"The table does not record double spends or waiting payments for its {earlier}.")
+    return sentences
 
 
 def describe_unmeasured(rows: Sequence[Row]) -> str:

@@ -8,9 +8,12 @@ from chain.consensus.base import Finality
 from chain.consensus.beacon_chain import BeaconState
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedState
+from chain.consensus.protocol_file import find_file_name
 from chain.lab.chaos.finality import FinalityChecker, find_conflict, promises_finality
 from chain.lab.chaos.violation import name_block
 from chain.simulation import commands as c
+from chain.simulation.halts import HALTED_INTERVALS
+from chain.simulation.idling import Idling, is_idle
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import NEVER, Hash, TimeUs
@@ -49,6 +52,19 @@ def describe_standstill(world: World, since_us: int) -> str:
     lowest, *_, highest = sorted((world.tree[head] for head in heads), key=lambda head: head.height)
     one, other = (f"n{heads[head.hash]:02d} builds on {name_block(head)}" for head in (lowest, highest))
     return f"the nodes have not agreed on a new block: {one}, and {other}"
+
+
+def explain_idleness(world: World, since_us: int) -> str:
+    """Return a hint to append if a user's protocol may have been resting since a time for lack of payments."""
+    is_resting = world.tree.records[-1].published_us <= (since_us + world.now_us) // 2
+    if not find_file_name(world.consensus.name) or not is_resting:
+        return ""
+    if not is_idle(world, world.get_canonical(), world.now_us):
+        return ""
+    if Idling(world, HALTED_INTERVALS * world.consensus.rules.interval_us).makes_idle_blocks():
+        return ""
+    fact = "No payments were waiting" if len(world.transactions) else "No payments were sent in this run"
+    return f". {fact}. If your protocol waits for payments, let it make empty blocks while you test it"
 
 
 def find_stuck_payment(simulation: Simulation, before_us: int) -> Hash | None:

@@ -18,6 +18,7 @@ from chain.lab.chaos.healing import list_remedies
 from chain.lab.chaos.plans import Detour, Plan
 from chain.lab.chaos.progress import (
     describe_standstill,
+    explain_idleness,
     find_halt_reason,
     find_stuck_payment,
     has_progressed,
@@ -165,7 +166,8 @@ class _Trial:
             ):
                 return reason
             if waited_us >= self.plan.patience_us:
-                raise Violation("progress", f"after {waited_us // SECOND} s without faults, {lack}")
+                hint = explain_idleness(simulation.world, healed_us)
+                raise Violation("progress", f"after {waited_us // SECOND} s without faults, {lack}{hint}")
             if self.plan.table["consensus"].get("mining") == "manual":
                 self._give_remedy(c.MineBlock(0))
             self._advance(simulation.now_us + SAMPLE_US)
@@ -180,7 +182,8 @@ class _Trial:
         while not share_new_block(simulation.world, others, since_us):
             if simulation.now_us >= since_us + self.plan.patience_us:
                 lack = f"the others have agreed on no block for {self.plan.patience_us // SECOND} s"
-                raise Violation("progress", f"with {names} off, {lack}, although get_quorum says that they are enough")
+                problem = f"with {names} off, {lack}, although get_quorum says that they are enough"
+                raise Violation("progress", problem + explain_idleness(simulation.world, since_us))
             self._advance(simulation.now_us + SAMPLE_US)
 
     def _find_lack(self, healed_us: int) -> str:

@@ -12,6 +12,8 @@ from app.cli.lab import experiments
 from app.run.commands.caveats import list_caveats
 from app.run.saves.starting import list_scenarios, read_shipped_scenario
 from chain.lab.sweep import VERDICT_COLUMNS
+from tests.helpers.resting_protocol import build_streamlet
+from tests.protocol_files import TUTORIAL
 
 Chainroom = Callable[..., Result]
 pytestmark = pytest.mark.statistics
@@ -123,3 +125,72 @@ def test_a_wrong_clock_names_the_simplification(
 ) -> None:
     result = chainroom("run", "split.toml", "--consensus", protocol, "--fault", f"5s clock-skew n03 {skew}")
     assert (f"Simplified in {protocol}" in result.stderr) == is_simplified
+
+
+BOYCOTT = SPLIT.split("event", maxsplit=1)[0] + "".join(
+    f'[[event]]\nat = "10s"\ncommand = "turn-byzantine"\nnode = {node}\nbehaviour = "boycotting"\n' for node in range(4)
+)
+
+
+@pytest.mark.parametrize(
+    ("source", "protocol", "row", "words"),
+    [
+        ("attack-eclipse --set consensus.confirmations=20", "proof-of-work", "safety", "A double spend succeeded"),
+        ("attack-old-keys", "delegated-proof-of-stake", "safety", "History was rewritten"),
+        ("boycott.toml", "proof-of-work", "liveness", "still waiting after 10 or more blocks"),
+        ("boycott.toml", "raft", "safety", "could not be applied"),
+        ("classroom-pos --nodes 2", "proof-of-stake", "liveness", "Finality was late"),
+    ],
+)
+def test_all_summaries_show_the_same_note(
+    chainroom: Chainroom, source: str, protocol: str, row: str, words: str
+) -> None:
+    Path("boycott.toml").write_text(BOYCOTT)
+    options = (*source.split(), "--consensus", protocol, "--until", "5m", "--set", "ledger.chain_id=1")
+    lines = chainroom("run", *options, "--seed", "1", "--save", "one").stdout.splitlines()
+    [sentence] = [line for line in lines if words in line]
+    assert any(line.split()[:2] == [row, "held"] and "(see above)" in line for line in lines)
+    assert sentence in chainroom("replay", "one").stdout
+    assert sentence in chainroom("analyse", "one").stdout
+    compared = chainroom("lab", "compare", *options, "--seed", "1").stdout
+    assert sentence in compared
+    assert any(line.startswith(row) and line.endswith("*") for line in compared.splitlines())
+    assert words in chainroom("lab", "sweep", *options, "--seeds", "1", "--svg", "plot.svg").stdout
+    assert words in Path("plot.svg").read_text()
+
+
+def test_a_resumed_sweep_says_which_runs_its_notes_cover(chainroom: Chainroom) -> None:
+    Path("split.toml").write_text(BOYCOTT)
+    chainroom(*SWEEP, "1", "--until", "1m")
+    printed = chainroom(*SWEEP, "3", "--until", "1m").stdout
+    assert "in 2 of 2 new runs" in printed
+    assert "for its 1 earlier run." in printed
+
+
+def test_held_says_what_the_protocol_promises(chainroom: Chainroom) -> None:
+    Path("mine.py").write_text(TUTORIAL)
+    assert "held at depth 6\n" in chainroom("run", "split.toml", "--until", "50s").stdout
+    printed = chainroom("run", "split.toml", "--until", "50s", "--protocol", "./mine.py").stdout
+    assert "not promised\n" in printed
+    assert "held for blocks," in printed
+    assert "growing" not in chainroom("run", "split.toml", "--until", "1ms").stdout
+
+
+def test_the_tester_says_that_it_sent_no_payments(chainroom: Chainroom) -> None:
+    Path("mine.py").write_text(build_streamlet("block.transactions or has_unfinished(view)"))
+    assert "No payments were sent" in chainroom("check", "--chaos", "1", "--protocol", "./mine.py").stdout
+
+
+def test_a_repeated_account_and_a_disconnected_node_get_notes(chainroom: Chainroom) -> None:
+    accounts = f'account = [{{address = "0x{"AB" * 20}", coins = 70}}, {{address = "0x{"ab" * 20}", coins = 5}}]'
+    Path("odd.toml").write_text(f'network = {{nodes = 3, topology = "explicit", edges = [[1, 2]]}}\n{accounts}')
+    for command in (("scenario", "check", "odd.toml"), ("run", "odd.toml", "--until", "1s")):
+        result = chainroom(*command)
+        assert result.exit_code == 0
+        assert "2 times. Only its last balance, 5 coins, is used." in result.stderr
+        assert "no path leads from n01 to n00. Nodes are numbered from 0." in result.stderr
+
+
+def test_a_lag_may_be_written_with_by(chainroom: Chainroom) -> None:
+    result = chainroom("run", "split.toml", "--until", "5s", "--fault", "1s lag n02 by 12s for 20s")
+    assert "lag n02 12s for 20s" in result.stdout

@@ -11,17 +11,22 @@ from chain.consensus.base import Finality
 from chain.consensus.file_loading import register
 from chain.consensus.protocol_file import ProtocolFile
 from chain.consensus.registry import PROTOCOLS
+from chain.ledger.actions import Transfer
 from chain.scenario import apply_settings, build, load_scenario
+from chain.simulation.double_spend_attack import get_people
 from chain.simulation.joining import is_voted
 from chain.simulation.report import compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
+from chain.simulation.waiting import MANY_BLOCKS
 from chain.units import SECOND
 from tests.chain.trace.schedules import read_source
+from tests.helpers.resting_protocol import build_streamlet
 from tests.protocol_files import TUTORIAL
 
 pytestmark = pytest.mark.statistics
 
-SEEDS = range(25) if os.environ.get("CHAINROOM_FULL") else (0, 1)
+IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
+SEEDS = range(25) if IS_FULL else (0, 1)
 SMALL = """
 network.nodes = 7
 traffic.rate_per_s = 0.1
@@ -100,11 +105,36 @@ def test_conflicts_and_halts_are_those_in_the_chains_of_the_nodes(variant: str, 
 def test_a_healthy_run_raises_no_alarm(variant: str, seed: int) -> None:
     random = Random(seed)
     settings = f"network.nodes={random.randint(1, 12)} consensus.interval={random.choice((2, 5, 15))}s"
-    run = begin(f"{variant} {settings}", seed=seed)
+    check_no_alarm(begin(f"{variant} {settings}", seed=seed))
+
+
+@pytest.mark.parametrize("seed", SEEDS if IS_FULL else [0])
+@pytest.mark.parametrize("variant", VARIANTS)
+def test_tiny_and_unequal_networks_raise_no_alarm(variant: str, seed: int) -> None:
+    quiet = f"{variant} traffic.rate_per_s=0 consensus.slots_per_epoch={(8, 4, 16)[seed % 3]}"
+    for nodes in range(1, 5):
+        check_no_alarm(begin(f"{quiet} network.nodes={nodes}", seed=seed))
+    stakes = ",".join(map(str, Random(seed).sample(range(10, 60), 4)))
+    check_no_alarm(begin(f"{quiet} network.nodes=4 nodes.stakes_coins=[{stakes}]", seed=seed))
+
+
+@pytest.mark.parametrize("seed", SEEDS if IS_FULL else [0])
+@pytest.mark.parametrize("variant", VARIANTS)
+def test_tolerated_crashes_raise_no_alarm(variant: str, seed: int) -> None:
+    random = Random(seed)
+    nodes = random.choice((4, 7, 8, 12))
+    tolerated = nodes // 8 if variant == "snowman" else nodes // 4
+    crashes = [f"{random.randint(5, 90)}s crash n{node:02d}" for node in random.sample(range(nodes), tolerated)]
+    settings = f"network.nodes={nodes} traffic.rate_per_s=0 consensus.slots_per_epoch=8"
+    check_no_alarm(begin(f"{variant} {settings}", *crashes, seed=seed))
+
+
+def check_no_alarm(run: Simulation) -> None:
     for second in (3, 70, 400):
         run.run_until(second * SECOND)
         verdict = compute_verdict(run.world)
         assert (verdict["halts"], verdict["conflicting_final_blocks"], verdict["lost_confirmed_blocks"]) == ([], 0, 0)
+        assert not verdict["notes"]["waiting_payments"]
 
 
 @pytest.mark.parametrize(
@@ -116,6 +146,8 @@ def test_a_healthy_run_raises_no_alarm(variant: str, seed: int) -> None:
         ("raft consensus.election_timeout=40s", (), []),
         ("tendermint", ("1m partition half for 15s",), []),
         ("tendermint", ("1m partition half for 35s", "3m stop half"), [("blocks", False), ("blocks", True)]),
+        ("tendermint network.nodes=20", ("10s crash n03 n04 n05 n06 n07 n08",), []),
+        ("tendermint", ("10s crash n00", "1m partition half for 35s"), [("blocks", False)]),
         ("proof-of-stake", ("1m stop n00 n01 n02",), [("finality", True)]),
         ("proof-of-stake consensus.slots_per_epoch=32", ("1m partition half",), [("finality", True)]),
         ("proof-of-stake consensus.slots_per_epoch=32", ("1m stop n00 n01",), []),
@@ -163,3 +195,56 @@ def test_what_counts_as_a_halt_under_a_protocol_file(name: str, faults: tuple[st
     run = begin(register(ProtocolFile("mine.py", source)), *faults)
     run.run_until(180 * SECOND)
     assert [halt["of"] for halt in compute_verdict(run.world)["halts"]] == (["blocks"] if is_halted else [])
+
+
+@pytest.mark.parametrize(
+    ("condition", "faults", "is_halted"),
+    [
+        ("block.transactions or has_unfinished(view)", (), False),
+        ("block.transactions or has_unfinished(view)", ("150s partition half",), False),
+        ("block.transactions or has_unfinished(view)", ("150s stop all",), True),
+        ("block.transactions or has_unfinished(view)", ("30s partition half",), True),
+        ("block.transactions", (), True),  # its last payments never become final
+        ("True", ("150s partition half",), True),
+    ],
+)
+def test_a_protocol_file_may_rest_only_while_idle(condition: str, faults: tuple[str, ...], is_halted: bool) -> None:
+    protocol = register(ProtocolFile("mine.py", build_streamlet(condition)))
+    run = begin(f"{protocol} network.nodes=4 traffic.rate_per_s=0.5", "1m traffic 0", *faults)
+    run.run_until(300 * SECOND)
+    assert [halt["is_ongoing"] for halt in compute_verdict(run.world)["halts"]] == ([True] if is_halted else [])
+
+
+def pay(run: Simulation, *, person: int, nonce: int, node: int = 0, amount: int = 1, tip: int = 100) -> None:
+    world = run.world
+    people = get_people(world)
+    base_fee = world.ledger.next_base_fee(world.get_canonical().hash)
+    signed = people[person].sign(
+        world.setup.ledger.chain_id, nonce, Transfer(people[-1].address, amount, ""), base_fee, tip
+    )
+    assert world.submit_transaction(node, signed)
+
+
+@pytest.mark.parametrize(("blocks", "expected"), [(MANY_BLOCKS - 1, 0), (MANY_BLOCKS, 2)])
+def test_only_payments_that_blocks_could_include_count_as_waiting(blocks: int, expected: int) -> None:
+    run = begin("proof-of-authority traffic.rate_per_s=0", "1s partition n00")
+    run.run_until(2 * SECOND)
+    pay(run, person=0, nonce=0)
+    pay(run, person=0, nonce=0, tip=100_000)
+    pay(run, person=0, nonce=1)
+    pay(run, person=1, nonce=1)
+    while run.world.get_canonical().height < blocks:
+        run.run_until(run.now_us + SECOND)
+    notes = compute_verdict(run.world)["notes"]
+    assert notes["waiting_payments"] == expected
+    assert notes["longest_wait_seconds"] == (run.now_us / SECOND - 2 if expected else 0)
+
+
+@pytest.mark.parametrize(("amount", "expected"), [(1, 0), (2, 1)])
+def test_paying_on_both_sides_is_a_double_spend_unless_only_the_fee_differs(amount: int, expected: int) -> None:
+    run = begin("proof-of-work network.nodes=2 traffic.rate_per_s=0", "1s partition n00 for 1m")
+    run.run_until(2 * SECOND)
+    pay(run, person=0, nonce=0)
+    pay(run, person=0, nonce=0, node=1, amount=amount, tip=200)
+    run.run_until(120 * SECOND)
+    assert compute_verdict(run.world)["notes"]["displaced_payments"] == expected

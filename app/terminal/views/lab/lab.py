@@ -159,7 +159,7 @@ class LabView(Panels, View):
     def _show_board(self) -> None:
         self._first = min(self._first, self._count_positions() - 1)
         self._board.show_table(present.build_board(self._scores, self._first, self._board.size.width))
-        failures = present.describe_failed_runs(self._scores)
+        failures = present.describe_failed_runs(self._scores) + present.describe_noted_runs(self._scores)
         self.query_one("#lab-failures Static", Static).update("\n".join(clean(line, 500) for line in failures))
         self.set_class(bool(failures), "-failed")
         self.fold()
