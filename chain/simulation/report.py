@@ -4,16 +4,19 @@ A block is stale if it has joined the chain (joining.py), but is not on the cano
 """
 
 from itertools import pairwise
-from typing import Any
+from typing import Any, Final
 
 import msgspec
 import numpy as np
 
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
+from chain.simulation import commands as c
+from chain.simulation.command_base import get_node
 from chain.simulation.facts import compute_wait, find_resumption, find_split_off, is_never_final
 from chain.simulation.faults import ActiveFault
 from chain.simulation.halts import compute_sync_delay_us, list_gaps, list_halts, measure_finality_delays
+from chain.simulation.history import Record
 from chain.simulation.joining import Joining
 from chain.simulation.reorgs import find_reorgs
 from chain.simulation.safety import count_lost_finals, counts_signers, list_conflicting_finals
@@ -22,6 +25,18 @@ from chain.simulation.thefts import count_displaced, count_rewritten, list_aband
 from chain.simulation.waiting import list_passed_over
 from chain.simulation.world import World
 from chain.units import MILLISECOND, NEVER, SECOND, TimeUs
+
+_REQUESTS: Final = (
+    c.SubmitTransaction,
+    c.RequestCoins,
+    c.SharePayload,
+    c.StartNode,
+    c.ReconnectNode,
+    c.OpenLink,
+    c.Heal,
+    c.GrantAccess,
+    c.GrantSending,
+)
 
 
 def compute_report(simulation: Simulation) -> dict[str, Any]:
@@ -102,12 +117,22 @@ def _compute_notes(world: World, path: list[BlockRecord], late_us: int) -> dict[
         "skipped_events": [
             {"at_seconds": record.time_us / SECOND, "reason": record.reason}
             for record in world.history.records
-            if record.kind == "refused-command"
+            if record.kind == "refused-command" and not _is_request(world, record)
         ],
         "waiting_payments": len(waiting),
         "longest_wait_seconds": (world.now_us - waiting[0].submitted_us) / SECOND if waiting else 0.0,
         "late_finality_seconds": late_us / SECOND,
     }
+
+
+def _is_request(world: World, refusal: Record) -> bool:
+    """Return whether a refused event was an everyday request. Refusing one is the network's job, not a skipped test."""
+    events = [
+        command
+        for at_us, command in world.setup.events
+        if (at_us, get_node(command)) == (refusal.time_us, refusal.node)
+    ]
+    return bool(events) and all(isinstance(command, _REQUESTS) for command in events)
 
 
 def _count_not_final(world: World, canonical: list[BlockRecord]) -> int:

@@ -194,3 +194,9 @@ def test_a_repeated_account_and_a_disconnected_node_get_notes(chainroom: Chainro
 def test_a_lag_may_be_written_with_by(chainroom: Chainroom) -> None:
     result = chainroom("run", "split.toml", "--until", "5s", "--fault", "1s lag n02 by 12s for 20s")
     assert "lag n02 12s for 20s" in result.stdout
+
+
+def test_refusing_an_outsider_is_not_a_skipped_attack(chainroom: Chainroom) -> None:
+    result = chainroom("run", "classroom-private", "--until", "241s")
+    assert "00:04:00" in result.stderr
+    assert "see above" not in result.stdout
