@@ -15,7 +15,7 @@ from app.run.attacks import describe_attack, get_beginning
 from app.run.attacks.base import AttackStatus, get_share
 from app.run.faults.byzantine import list_dishonest
 from app.run.faults.syntax import write_fault
-from app.views.lab.scoreboard import Score, describe_failed_runs, has_failed, name_protocol
+from app.views.lab.scoreboard import Score, describe_failed_runs, describe_noted_runs, has_failed, name_protocol
 from chain.simulation.commands import DoubleSpend
 from chain.simulation.facts import compute_heads, compute_reward_shares
 from chain.simulation.world import World
@@ -130,7 +130,9 @@ def summarize_scores(scores: Sequence[Score]) -> ExperimentResult:
     text = f"{plural(len(scores), 'protocol')} compared. Press enter for all figures."
     if len(failures) > 1:
         failures = [f"Safety or liveness failed under {len(failures)} protocols."]
-    return ExperimentResult(" ".join([*failures, text]), tuple(map(_build_wait_bar, scores)))
+    return ExperimentResult(
+        " ".join([*failures, text, *describe_noted_runs(scores)]), tuple(map(_build_wait_bar, scores))
+    )
 
 
 def _build_wait_bar(score: Score) -> Bar:

@@ -220,6 +220,21 @@ async def test_a_halted_protocol_is_named_first_and_wins_no_row(start_still: Sta
         assert summarize_scores(halted).bars[0].note == "halted"
 
 
+@pytest.mark.parametrize("size", [(80, 24), (120, 36)])
+async def test_notes_stay_above_the_table_and_fail_no_protocol(start_still: Start, size: tuple[int, int]) -> None:
+    run = build(read_shipped_scenario("attack-eclipse"), 3)
+    async with start_still(size=size, seconds=1, run=run) as (app, pilot):
+        view = await open_lab(app, pilot, "4m")
+        await compare(app, view, pilot)
+        text = app.get_text()
+        assert "* Proof of Work · A double spend succeeded" in text
+        assert "held at depth 6*" in text
+        assert "held*" in text
+        assert not any(map(present.has_failed, view._scores))
+        assert "A double spend succeeded" in summarize_scores(view._scores).text
+        assert "notes" not in present.build_scores_csv(view._scores)
+
+
 async def test_a_wrong_clock_names_the_simplification(start_still: Start) -> None:
     run = build(apply_settings(read_shipped_scenario("classroom"), ["consensus.protocol=tendermint"]))
     async with start_still(size=(80, 24), seconds=1, run=run) as (app, pilot):
