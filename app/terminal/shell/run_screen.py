@@ -316,11 +316,10 @@ class RunScreen(Phased, BaseScreen):
             self.app.show_notice(f"n{node:02d} made a block.")
 
     def action_heal(self) -> None:
-        """Reopen all cut links."""
-        from chain.simulation.commands import Heal
+        """End all faults."""
+        from app.terminal.shell.healing import heal_network
 
-        if self.app.submit(Heal()):
-            self.app.show_notice("All links are open.")
+        heal_network(self.app)
 
     def action_list(self, name: str) -> None:
         """Open one of the explorer's lists."""

@@ -19,8 +19,10 @@ from app.run.faults.fault_words import (
     name_nodes,
     preview_fault,
 )
+from app.run.faults.healing import has_manual_faults, is_taught
 from app.run.faults.syntax import has_location, list_endings, list_faults, parse_fault, write_fault
 from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.shell.healing import heal_network
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
 from chain.errors import InvalidInput
@@ -30,6 +32,7 @@ from chain.simulation.faults import find_faults, get_name
 from chain.simulation.world import World
 
 HEAL: Final = "heal "
+HEAL_ALL: Final = f"{HEAL}0"
 HONEST: Final = "end the attack"
 WHOM: Final = "whom "
 """Begins the key of a verb, before the name of its fault."""
@@ -190,8 +193,8 @@ def _build_cures(app: Program) -> list[Choice]:
     choices = [
         Choice(f"{HEAL}{fault.number}", f"Heal {write_fault(fault.command)}", "end this fault") for fault in active
     ]
-    if active:
-        choices.append(Choice(f"{HEAL}0", "Heal everything", "end all faults, and open every link"))
+    if active or has_manual_faults(app.run_shown):
+        choices.append(Choice(HEAL_ALL, "Heal everything", "end all faults, and open every link"))
     if attackers := sorted({get_node(ending) for ending in list_endings(world)} - {-1}):
         names = " ".join(f"n{attacker:02d}" for attacker in attackers)
         detail = f"Honest again, and as fast as before: {names}."
@@ -204,6 +207,8 @@ def start_fault(app: Program, text: str | None) -> None:
     if text == HONEST:
         for command in list_endings(app.world):
             app.submit(command)
+    elif text == HEAL_ALL and not is_taught(app.run_shown):
+        heal_network(app)
     elif text:
         is_heal = text.startswith(HEAL)
         number = text.removeprefix(HEAL)
