@@ -284,11 +284,20 @@ def build_save_dialog(
 ) -> Dialog:
     """Return a dialog that writes a text to a new file, and tells its path. A function returns the text then."""
 
-    def write(values: Values) -> None:
-        dialog.app.show_notice(message.format(write_text(values["path"], read())))
+    def write(path: str) -> None:
+        dialog.app.show_notice(message.format(write_text(path, read())))
+
+    read = Secret(text).reveal if isinstance(text, str) else text
+    dialog = build_path_dialog(file_name, write, lead)
+    return dialog
+
+
+def build_path_dialog(file_name: str, write: Callable[[str], None], lead: str = "") -> Dialog:
+    """Return a dialog that asks for the path of a new file, and passes it to ``write``."""
+
+    def act(values: Values) -> None:
+        write(values["path"])
 
     lead = f"{lead} Existing files are never overwritten. On this computer, only you can read the new file."
     field = Field("path", "file", str(propose_path(file_name)))
-    read = Secret(text).reveal if isinstance(text, str) else text
-    dialog = Dialog(Form(title="Write to a file", lead=lead.lstrip(), fields=[field], button="Write", act=write))
-    return dialog
+    return Dialog(Form(title="Write to a file", lead=lead.lstrip(), fields=[field], button="Write", act=act))

@@ -8,7 +8,6 @@ from app.base.formatting import format_clock, format_value, plural
 from app.base.glyphs import RISING
 from app.base.models import Cell, Choice, Column, Explanation, Table
 from app.base.text import wrap
-from app.run.csv_export import build_csv
 from app.views.analytics.readings import Readings
 from app.views.analytics.verdict import describe_weakest, get_mark, get_tone
 from chain.analytics.analysis import Analysis
@@ -123,16 +122,6 @@ def list_block_choices(blocks: Iterable[BlockRecord]) -> list[Choice]:
     """Return the latest of some blocks, newest first."""
     latest = sorted(blocks, key=lambda block: -block.index)[:MAX_BLOCKS]
     return [Choice(block.hash.hex(), f"#{block.height}", format_clock(block.published_us)) for block in latest]
-
-
-def build_values_csv(readings: Readings) -> str:
-    """Return the grades and metrics after each sampled block, oldest first."""
-    names = [name for name, value in readings.now.items() if not isinstance(value, str)]
-    rows = []
-    for height, sample in sorted(readings.samples.items()):
-        values = (sample.get(name, "") for name in names)
-        rows.append([height, *("" if isinstance(value, str) else value for value in values)])
-    return build_csv(["block", *names], [[str(cell) for cell in row] for row in rows])
 
 
 def _describe_signal(signal: Signal) -> str:

@@ -11,6 +11,7 @@ from textual.containers import Horizontal
 
 from app.base import chart_export
 from app.base.entities import Entity
+from app.base.formatting import plural
 from app.base.models import Choice, Explanation, Series
 from app.base.text import wrap
 from app.run.session import Session
@@ -19,6 +20,7 @@ from app.terminal.shell.dialogs import ChoiceDialog, TextDialog, build_save_dial
 from app.terminal.shell.next_slice import SLICE_S, NextSlice
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
+from app.terminal.views.analytics.table_export import ask_to_save_table
 from app.terminal.views.analytics.widgets import (
     BlockInclusion,
     GradeTiles,
@@ -39,7 +41,6 @@ from app.views.analytics.tables import (
     MetricGroup,
     build_choices,
     build_table,
-    build_values_csv,
     explain,
     list_block_choices,
     list_points,
@@ -307,14 +308,19 @@ class AnalyticsView(Panels, View):
         )
 
     def action_export(self, kind: str) -> None:
-        """Write the chart as a picture, or all values as a table with a row for each block that was read."""
+        """Write the chart as a picture, or all values as a table with a row for every block."""
+        if not self._readings.now:
+            self.app.show_notice("The chain is still being read. Try again in a moment.")
+            return
+        if kind == "csv":
+            ask_to_save_table(self.app, self._readings)
+            return
         curve = self.get_curve()
         if not curve.points:
-            return  # nothing has been read yet
-        if kind == "csv":
-            self.app.push_screen(build_save_dialog("analytics.csv", build_values_csv(self._readings)))
+            self.app.show_notice("This metric has no values, so there is no chart to save.")
             return
         points = tuple(chart_export.DataPoint(*point) for point in curve.points)
         line = chart_export.DataSeries(curve.label, points, has_dots=False)
         text = chart_export.build_svg(curve.label, "minute", "", [line])
-        self.app.push_screen(build_save_dialog(f"{curve.label}.svg", text))
+        lead = f"The chart shows {plural(len(points), 'sampled moment')}. For every block, save the table instead."
+        self.app.push_screen(build_save_dialog(f"{curve.label}.svg", text, lead=lead))

@@ -76,11 +76,12 @@ async def test_explains_a_grade_and_exports_a_curve(start_still: Start) -> None:
         await pilot.press("enter")
         assert "power nakamoto" in app.get_text()
         await pilot.press("escape", "e", "enter")
+        await app.wait_until((get_exports() / "analytics.csv").exists)
         await pilot.press("x", "enter")
         await pilot.pause()
         names, *rows = csv.reader((get_exports() / "analytics.csv").read_text().splitlines())
         assert int(rows[-1][names.index("blocks")]) == view._readings.now["blocks"]
-        assert len(rows) == len(view._readings.samples)
+        assert len(rows) == max(view._readings.samples) + 1
         assert "<polyline" in (get_exports() / "decentralisation.svg").read_text()
 
 
