@@ -31,7 +31,9 @@ def name_saved_commands(commands: Iterable[Mapping[str, Any]]) -> Iterator[Saved
     """Yield each command of a save with its noun. Raises KeyError or TypeError if one is damaged."""
     latest_payments: dict[str, Mapping[str, Any]] = {}
     for command in commands:
-        if command["command"] != "submit-transaction":
+        if command["command"] == "turn-byzantine" and command.get("behaviour") == "honest":  # ends an attack
+            yield SavedCommand("change", command)
+        elif command["command"] != "submit-transaction":
             yield SavedCommand(_NOUNS.get(command["command"], "change"), command)
         elif identity := _identify_payment(command["transaction"]):
             yield SavedCommand("payment", command, latest_payments.get(identity))
