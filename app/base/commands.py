@@ -168,7 +168,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("analytics.node", "right_square_bracket", "Ask the next node", "Diagnose the network from what the next node saw.", "next_node", scope="analytics"),
     CommandSpec("analytics.weights", "g", "Weights", "Change which metrics make up the grades, and how much each counts.", "weights", scope="analytics"),
     # The lab
-    CommandSpec("lab.compare", "c", "Compare", "Run the scenario under the selected protocols.", "compare", scope="lab"),
+    CommandSpec("lab.compare", "c", "Compare", "Run the scenario and your faults under the selected protocols.", "compare", scope="lab"),
     CommandSpec("lab.stop", "x", "Stop", "Stop; finished results are kept.", "stop", scope="lab"),
     CommandSpec("lab.csv", "ctrl+e,e", "Save the comparison", "Write it to a CSV file, with a row for each protocol.", "export", scope="lab"),
     CommandSpec("lab.next", "right_square_bracket", "Next protocol", "Show the next protocol.", "turn(1)", scope="lab", back_key="left_square_bracket"),

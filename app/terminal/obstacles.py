@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 from textual.screen import Screen
 
 from app.base.entities import Entity
+from app.terminal.shell.experiments import is_experimenting
 from app.terminal.wallet_dialogs.program import WalletProgram
 
 if TYPE_CHECKING:
@@ -72,7 +73,8 @@ def _explain_debugging(now: Situation) -> str:
 
 
 def _explain_stopping(now: Situation) -> str:
-    return "" if cast("LabView", now.app.get_view("lab")).is_comparing else "No comparison is running."
+    is_running = is_experimenting(now.app) or cast("LabView", now.app.get_view("lab")).is_comparing
+    return "" if is_running else "No experiment is running."
 
 
 def _explain_permitting(now: Situation) -> str:

@@ -16,10 +16,12 @@ from typing import Any
 from chain.consensus import registry
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.errors import ChainroomError, InvalidInput, InvalidProtocol, InvalidScenario
+from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidProtocol, InvalidScenario
 from chain.lab.attack_cost import compute_majority_cost, compute_nakamoto_coefficient, describe_holdings, get_holdings
 from chain.lab.energy import MODELLED, get_network
+from chain.lab.fault_plan import FaultStep, apply_step, begins_fault
 from chain.scenario import Scenario, apply_settings, build
+from chain.simulation.halts import HALTED_INTERVALS, MIN_DELAY_US, UNLUCKY_INTERVALS, count_intervals_to_finality
 from chain.simulation.joining import Joining
 from chain.simulation.report import compute_blocks, compute_energy_kwh, compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
@@ -46,13 +48,20 @@ class Comparison:
     """Results of the finished protocols, in order."""
     _running: Simulation | None = None
     refusals: list[str] = field(default_factory=list)
-    """A sentence for each event of the scenario that a finished protocol has refused, and so was scored without."""
+    """A sentence for each event or fault that a finished protocol has refused, and so was scored without."""
+    faults: Sequence[FaultStep] = ()
+    """What each run is given in addition to the scenario's events, in the order of time."""
+    applied: set[int] = field(default_factory=set)
+    """The positions in ``faults`` of the steps that at least one protocol has taken."""
+    judging_us: dict[str, int] = field(default_factory=dict)
+    """How long each protocol must run after a fault for a failure to show."""
+    _next_fault: int = 0
 
     def __post_init__(self) -> None:
         """Build every run once, so that errors appear before the first one starts."""
         check_protocols(self.protocols)
         for protocol in self.protocols:
-            self._build(protocol)
+            self.judging_us[protocol] = _compute_judging_us(self._build(protocol))
 
     @property
     def is_done(self) -> bool:
@@ -79,8 +88,9 @@ class Comparison:
             return True
         if self._running is None:
             self._running = self._build(self.protocol)
+            self._next_fault = 0
         try:
-            if self._running.run_until(self.until_us, max_events):
+            if self._run_slice(self._running, max_events):
                 self.refusals += describe_refusals(self._running)
                 self.scores.append(compute_score(self._running))
                 self._running = None
@@ -90,11 +100,34 @@ class Comparison:
             raise InvalidScenario("consensus.protocol", self.protocol, f"a protocol that runs here ({error})") from None
         return self.is_done
 
+    def _run_slice(self, run: Simulation, max_events: int) -> bool:
+        """Run towards the next fault, or else towards the end. Return whether the end has been reached."""
+        if self._next_fault == len(self.faults) or self.faults[self._next_fault].time_us > self.until_us:
+            return run.run_until(self.until_us, max_events)
+        step = self.faults[self._next_fault]
+        if run.run_until(step.time_us, max_events):
+            try:
+                if apply_step(run, step):
+                    self.applied.add(self._next_fault)
+            except CommandRefused as error:
+                if begins_fault(step.command):  # an ending is refused if there is nothing to end
+                    run.world.record_refusal(step.command, error)
+            self._next_fault += 1
+        return False
+
     def _build(self, protocol: str) -> Simulation:
         try:
             return build(apply_settings(self.scenario, [f"consensus.protocol={protocol}"]), self.seed)
         except InvalidScenario as error:
             raise InvalidScenario(f"{error.thing} under {protocol}", error.value, error.allowed) from None
+
+
+def _compute_judging_us(simulation: Simulation) -> int:
+    """Return the time in which a halt, stuck finality or a deep split can be told from bad luck."""
+    world = simulation.world
+    to_finality = count_intervals_to_finality(world, len(get_holdings(simulation).nodes))
+    intervals = max(UNLUCKY_INTERVALS, to_finality) + HALTED_INTERVALS
+    return intervals * max(MIN_DELAY_US, world.consensus.rules.interval_us)
 
 
 def describe_refusals(simulation: Simulation) -> list[str]:

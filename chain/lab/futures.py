@@ -1,7 +1,7 @@
 """Possible futures: continues a run many times from a given time, with different random values."""
 
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
@@ -12,13 +12,19 @@ from chain.lab.attack_cost import get_holdings
 from chain.lab.experiments import build_hits
 from chain.ledger.transaction import decode_transaction
 from chain.replay import Replay
+from chain.simulation.admission import is_active
 from chain.simulation.commands import Redraw, SubmitTransaction
 from chain.simulation.facts import find_split_off, is_included
 from chain.simulation.joining import Joining
 from chain.simulation.reorgs import ForkFinder
+from chain.simulation.report import compute_verdict
 from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
 from chain.theory.double_spend import compute_double_spend
 from chain.units import SECOND, Hash, TimeUs
+
+OPEN_RACE_CHANCE: Final = 0.01
+"""While an attacker has at least this chance of reversing a payment, the payment is undecided."""
 
 
 class Future(NamedTuple):
@@ -64,23 +70,53 @@ def run_future(future: Future) -> tuple[str, ...]:
         facts["confirmed"] = is_included(world, record, joining.get_head())
         views = map(world.view, split_off)
         heads = (view.get_finalized() if joining.is_voted else view.get_head() for view in views)
-        is_undecided = any(is_included(world, record, head) for head in heads)
-        facts["reversed"] = was_confirmed and not facts["confirmed"] and not is_undecided
+        elsewhere = [is_included(world, record, head) for head in heads]
+        facts["reversed"] = was_confirmed and not facts["confirmed"] and not any(elsewhere)
+        is_settled = facts["confirmed"] and all(elsewhere) and not _is_race_open(simulation, record.id)
+        facts["undecided"] = not (facts["reversed"] or is_settled)
+    facts["halted"] = _has_halted(world, future.at_us)
+    facts["unhealed"] = _is_partitioned(world)
     return tuple(name for name, is_true in facts.items() if is_true)
 
 
-def run_sample(future: Future) -> tuple[TimeUs, bool]:
-    """Return when a future starts, and whether the payment is reversed in it."""
-    return future.at_us, "reversed" in run_future(future)
+def _is_race_open(simulation: Simulation, payment: Hash) -> bool:
+    thief = find_thief(simulation)
+    return thief is not None and thief.payment == payment and (compute_chance(simulation) or 0) >= OPEN_RACE_CHANCE
+
+
+def _has_halted(world: World, since_us: TimeUs) -> bool:
+    """Return whether the chain or its finality has stood still at any time after a moment."""
+    halts = compute_verdict(world)["halts"]
+    return any(round((halt["from_seconds"] + halt["seconds"]) * SECOND) > since_us for halt in halts)
+
+
+def _is_partitioned(world: World) -> bool:
+    """Return whether some running members of the network can't reach each other."""
+    groups = world.network.links.compute_groups(world.now_us)
+    return len({groups[node] for node in range(world.node_count) if is_active(world, node)}) > 1
+
+
+def run_sample(future: Future) -> tuple[TimeUs, tuple[str, ...]]:
+    """Return when a future starts, and its facts."""
+    return future.at_us, run_future(future)
+
+
+def find_thief(simulation: Simulation) -> DoubleSpending | None:
+    """Return the miner who is trying to reverse a payment, and has neither succeeded nor given up."""
+    agents = simulation.world.consensus.agents.values()
+    return next((agent for agent in agents if isinstance(agent, DoubleSpending) and not agent.is_over), None)
 
 
 def find_payment(simulation: Simulation) -> Hash | None:
-    """Return the payment in question: the target of a double spend, or the last one that was submitted."""
-    for agent in simulation.world.consensus.agents.values():
-        if isinstance(agent, DoubleSpending):
-            return agent.payment
-    sent = [entry.command.transaction for entry in simulation.log if isinstance(entry.command, SubmitTransaction)]
-    return decode_transaction(sent[-1]).id if sent else None
+    """Return the payment in question: the target of a double spend under way, or the last one that a node accepted."""
+    if thief := find_thief(simulation):
+        return thief.payment
+    for entry in reversed(simulation.log):
+        if isinstance(entry.command, SubmitTransaction):
+            payment = decode_transaction(entry.command.transaction).id
+            if simulation.world.transactions.get(payment) is not None:
+                return payment
+    return None
 
 
 def compute_chance(simulation: Simulation) -> float | None:
@@ -98,6 +134,26 @@ def compute_chance(simulation: Simulation) -> float | None:
 
 
 QUESTIONS: Final = {"reversed": "the payment is reversed", "fork": "the chain forks"}
+_RESERVATIONS: Final = {
+    "undecided": "The payment is still undecided in {}.",
+    "unhealed": "The partition never heals in {}.",
+    "halted": "The chain or its finality halts in {}.",
+}
+
+
+def describe_reservations(facts: Mapping[str, int], count: int) -> list[str]:
+    """Return a sentence for each outcome that limits what the answer says."""
+    return [
+        sentence.format("these futures" if facts[name] == count and name == "unhealed" else f"{facts[name]} of them")
+        for name, sentence in _RESERVATIONS.items()
+        if facts.get(name)
+    ]
+
+
+def describe_answer(summary: Mapping[str, Any]) -> str:
+    """Return the answer of ``summarize`` with its reservations, as sentences."""
+    reservations = describe_reservations(summary["facts"], summary["count"])
+    return " ".join([f"{summary['answer'].capitalize()}.", *reservations])
 
 
 def summarize(simulation: Simulation, futures: Iterable[tuple[str, ...]], until_us: TimeUs) -> dict[str, Any]:
@@ -108,12 +164,12 @@ def summarize(simulation: Simulation, futures: Iterable[tuple[str, ...]], until_
     asked = "reversed" if find_payment(simulation) else "fork"
     answer = f"{QUESTIONS[asked]} in {facts[asked]} of {count} futures"
     chance = compute_chance(simulation)
-    names = ("reversed", "confirmed", "fork", "split") if asked == "reversed" else ("fork", "split")
+    names = ("reversed", "confirmed", "fork", "split", "undecided") if asked == "reversed" else ("fork", "split")
     summary = {
         "at_seconds": simulation.now_us / SECOND,
         "until_seconds": until_us / SECOND,
         "count": count,
-        "facts": {name: facts[name] for name in names},
+        "facts": {name: facts[name] for name in (*names, "halted", "unhealed")},
     }
     if chance is not None:
         answer += f"; theory says {100 * chance:.3g} %"

@@ -263,6 +263,10 @@ class Simulation:
         """Queue the commands of a recorded log that have not been applied yet."""
         self._inputs = list(reversed(entries[len(self.log) :]))
 
+    def list_commands(self) -> list[CommandEntry]:
+        """Return the log, followed by the recorded commands that are still to be applied."""
+        return [*self.log, *reversed(self._inputs)]
+
     @property
     def has_inputs(self) -> bool:
         """Whether recorded commands are still to be applied."""

@@ -172,7 +172,7 @@ class Walker:
 
     def _is_working(self):
         app = self.app
-        groups = ["open", "number"]
+        groups = ["open", "number", "experiment", "table"]
         if not app.screen.is_modal:
             groups.append("ask")  # it also waits for its dialogs
         is_opening = any(worker.group in groups for worker in app.workers)

@@ -37,8 +37,10 @@ from app.cli.sources import (
     read_scenario_and_keys,
     refuse_changes,
 )
+from app.run.address_holders import Holders
 from app.run.commands.caveats import list_caveats
 from app.run.saves.starting import list_scenarios
+from app.views.lab.captions import describe_followed, join_sentences
 from app.views.lab.cluster import WorkInterrupted
 from app.views.lab.scoreboard import MEASURES, describe_failed_runs, describe_noted_runs
 from app.views.lab.sweep_plot import choose_plot, draw_sweep
@@ -48,7 +50,7 @@ from app.views.lab.workers import work_on
 from chain.consensus.protocol_file import find_file_name
 from chain.errors import InvalidInput
 from chain.lab.compare import Comparison
-from chain.lab.futures import Future, open_run, run_future, summarize
+from chain.lab.futures import Future, describe_answer, open_run, run_future, summarize
 from chain.lab.sweep import (
     PROVENANCE,
     VERDICT_COLUMNS,
@@ -161,7 +163,9 @@ def sample_futures(run: str, at: str, until: str, count: int, as_json: bool, set
             found.append(facts)
             advance(len(found))
     summary = summarize(start, found, until_us)
-    print_result(as_json, summary, f"{summary['answer'].capitalize()}.")
+    print_result(
+        as_json, summary, join_sentences(describe_answer(summary), describe_followed(start, Holders(start.world)))
+    )
 
 
 def _read_run(run: str, settings: Sequence[str]) -> SaveDocument:

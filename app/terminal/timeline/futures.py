@@ -1,28 +1,43 @@
 """Experiments that run many networks on all cores: a hundred futures of the run, and several block sizes."""
 
+import asyncio
 import json
-from collections.abc import Iterable, Iterator
+from collections import Counter
+from collections.abc import Generator, Iterable, Iterator
 from itertools import product
 from typing import Any, Final, TypeVar
 
 from app.base.background import run_beside
-from app.base.entities import Entity
-from app.base.formatting import format_clock, format_span, plural
+from app.base.formatting import format_span, plural
 from app.base.models import Bar, ExperimentResult
+from app.run.commands.caveats import list_caveats
 from app.run.protocols.presentation import get_presentation
 from app.run.session import Session
 from app.terminal.shell.dialogs import TextDialog
+from app.terminal.shell.experiments import as_experiment
 from app.terminal.shell.program import Program
 from app.terminal.views.explorer.entity import EntityPage
 from app.terminal.views.explorer.safety import SafetyChart
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.explorer.transaction_safety import get_samples, list_steps
+from app.views.lab.captions import describe_followed, describe_left_out, describe_setup, join_sentences, name_time
 from app.views.lab.cluster import WorkInterrupted
 from app.views.lab.experiments import FUTURES, SIZE_KEY, SIZES, SPIES, summarize_futures, summarize_sizes
 from app.views.lab.workers import work_on
 from chain.errors import InvalidScenario
-from chain.lab.deanonymization import measure_who_paid
-from chain.lab.futures import QUESTIONS, Future, find_payment, open_run, run_future, run_sample, summarize
-from chain.lab.sweep import build_trials, run_trial
+from chain.lab.deanonymization import NODES, measure_who_paid
+from chain.lab.futures import (
+    QUESTIONS,
+    Future,
+    describe_answer,
+    describe_reservations,
+    open_run,
+    run_future,
+    run_sample,
+    summarize,
+)
+from chain.lab.sweep import build_trials, compute_result
 from chain.replay import record
 from chain.scenario import Scenario
 from chain.units import DAY, SECOND, TimeUs
@@ -36,7 +51,8 @@ SAMPLED: Final = (1, 3, 6)
 BAR: Final = 24
 
 
-async def sample_futures(app: Program) -> None:
+@as_experiment
+async def sample_futures(app: WalletProgram) -> None:
     """Continue the run a hundred times from the moment on screen, on all cores, while the run itself continues.
 
     On a payment's page, start from several stages of its confirmation.
@@ -57,56 +73,88 @@ async def sample_futures(app: Program) -> None:
                 for n in range(COUNT)
             )
             samples = get_samples(session.simulation.world)[payment.id] = {}
-            await _sample_payment(samples, page.query_one(SafetyChart), tasks)
+            outcomes = await _sample_payment(samples, page.query_one(SafetyChart), tasks)
+            count = COUNT * len(moments)
+            if reservations := describe_reservations(outcomes, count):
+                app.show_notice(join_sentences(f"{count} futures were simulated.", *reservations), "warning")
             return
     until_us = TimeUs(at_us + span_us)
-    app.show_notice(f"Simulating {COUNT} futures up to {format_clock(until_us)[:-4]}.")
+    app.show_notice(f"Simulating {COUNT} futures up to {name_time(until_us)}.")
     results = work_on([Future(document, at_us, until_us, number) for number in range(COUNT)], run_future)
+    later = (entry for entry in session.simulation.list_commands() if entry.time_us > at_us)
+    setup = f"Simulated: this run, continued from {name_time(at_us)} to {name_time(until_us)}."
+    left_out = describe_left_out(session.simulation.world, later)
     found = []
     session.results[FUTURES] = ExperimentResult(f"Simulating {COUNT} futures. None has ended yet.")
     app.show()
     while (facts := await _wait_for_next(results, session, FUTURES)) is not None:
         found.append(facts)
         session.results[FUTURES] = ExperimentResult(f"Simulated {len(found)} of {COUNT} futures.")
-    simulation = await run_beside(open_run(document, at_us))
-    summary = summarize(simulation, found, until_us)
-    session.results[FUTURES] = summarize_futures(summary)
-    answer = f"{summary['answer'].capitalize()}."
-    fan = draw_fan(summary)
+    build_start = await run_beside(open_run, document, at_us)
+    start = await run_beside(build_start)
+    summary = summarize(start, found, until_us)
+    answer = join_sentences(describe_answer(summary), describe_followed(start, get_holders(app, start.world)))
+    text = join_sentences(answer, setup, left_out)
+    session.results[FUTURES] = summarize_futures(summary, text)
     if session is not app.run_shown or page is not app.screen:  # a dialog would take what is typed there
         app.show_notice(f"{answer} The Lab has the picture of that run.")
         return
-    asked = app.explain_entity(Entity("transaction", latest)) if (latest := find_payment(simulation)) else None
-    lead = f"{answer} The payment is the latest one made by hand: {asked.title}." if asked else answer
-    app.push_screen(TextDialog("A hundred futures", lead, fan, file_name="futures.txt"))
+    app.push_screen(TextDialog("A hundred futures", text, draw_fan(summary), file_name="futures.txt"))
+
+
+async def _take_next(results: Iterator[R]) -> R | None:
+    """Return the next result; None after the last. If this is cancelled, the workers end after that result."""
+    waiting = asyncio.ensure_future(run_beside(next, results, None))
+
+    def end_workers(done: asyncio.Future[Any]) -> None:
+        if isinstance(results, Generator) and not done.cancelled() and done.exception() is None:
+            results.close()
+
+    try:
+        return await asyncio.shield(waiting)
+    except asyncio.CancelledError:
+        waiting.add_done_callback(end_workers)
+        raise
 
 
 async def _wait_for_next(results: Iterator[R], session: Session, experiment: str) -> R | None:
     """Return the next result; None after the last. An interruption replaces the progress that the Lab shows."""
     try:
-        return await run_beside(next, results, None)
+        return await _take_next(results)
     except WorkInterrupted as error:
         session.results[experiment] = ExperimentResult(f"{error} Start the experiment again.")
         raise
+    except asyncio.CancelledError:
+        if not session.results[experiment].bars:
+            session.results[experiment] = ExperimentResult("The experiment was stopped before it had a result.")
+        raise
 
 
-async def _sample_payment(samples: dict[int, tuple[int, int]], chart: SafetyChart, tasks: Iterable[Future]) -> None:
-    """Update the payment's chart with the number of futures that reverse it."""
+async def _sample_payment(
+    samples: dict[int, tuple[int, int]], chart: SafetyChart, tasks: Iterable[Future]
+) -> Counter[str]:
+    """Update the payment's chart with the number of futures that reverse it. Return how often each fact was true."""
     results = work_on(tasks, run_sample)
-    while (result := await run_beside(next, results, None)) is not None:
-        time_us, is_lost = result
+    outcomes = Counter[str]()
+    while (result := await _take_next(results)) is not None:
+        time_us, facts = result
+        outcomes.update(facts)
         lost, count = samples.get(time_us, (0, 0))
-        samples[time_us] = lost + is_lost, count + 1
+        samples[time_us] = lost + ("reversed" in facts), count + 1
         chart.renew()
+    return outcomes
 
 
 def draw_fan(summary: dict[str, Any]) -> str:
-    """Return a text diagram of two outcomes, with lengths in proportion to their probability."""
+    """Return a text diagram of the outcomes, with lengths in proportion to their probability."""
     asked, hits = next(iter(summary["facts"].items()))
-    start = f"{format_clock(round(summary['at_seconds'] * 10**6))[:-4]} ●━"
-    ways = (("┳", hits, QUESTIONS[asked]), ("┗", summary["count"] - hits, "it does not happen"))
+    start = f"{name_time(round(summary['at_seconds'] * SECOND))} ●━"
+    ways = [("┳", hits, QUESTIONS[asked])]
+    if undecided := summary["facts"].get("undecided", 0):
+        ways.append(("┣", undecided, "it is still undecided"))
+    ways.append(("┗", summary["count"] - hits - undecided, "it does not happen"))
     lines = [f"{fork}{'━' * (BAR * count // summary['count'])} {count}  {words}" for fork, count, words in ways]
-    return f"{start}{lines[0]}\n{' ' * len(start)}{lines[1]}"
+    return start + f"\n{' ' * len(start)}".join(lines)
 
 
 SIZES_BYTES: Final = (1_000_000, 4_000_000, 16_000_000, 64_000_000)
@@ -114,6 +162,7 @@ SIZE_BLOCKS: Final = 150
 """Duration of each run, in average block intervals of this one."""
 
 
+@as_experiment
 async def enlarge_blocks(app: Program) -> None:
     """Run the scenario once per size and store the results. Raises InvalidScenario."""
     session = app.run_shown
@@ -126,29 +175,40 @@ async def enlarge_blocks(app: Program) -> None:
     trials = build_trials(scenario, {SIZE_KEY: [str(size) for size in SIZES_BYTES]}, 1, until_us)
     app.show_notice(f"Running {plural(len(trials), 'network')} for {format_span(until_us)} of virtual time each.")
     network = f"{get_presentation(world).title} with {world.node_count} nodes"
-    results = work_on(trials, run_trial)
+    notes = [
+        describe_setup(scenario, trials[0].seed, until_us),
+        describe_left_out(world, session.simulation.list_commands()),
+        *list_caveats([scenario], until_us),
+    ]
+    results = work_on(trials, compute_result)
     rows = []
     session.results[SIZES] = ExperimentResult(f"Running {plural(len(trials), 'network')}. None has ended yet.")
     app.show()
-    while (row := await _wait_for_next(results, session, SIZES)) is not None:
-        rows.append(row)
-        session.results[SIZES] = summarize_sizes(rows, network)
+    while (result := await _wait_for_next(results, session, SIZES)) is not None:
+        rows.append(result.row)
+        notes += [f"{refusal.rstrip('.')}." for refusal in result.refusals]
+        progress = f"Only {len(rows)} of {len(trials)} runs have finished." if len(rows) < len(trials) else ""
+        session.results[SIZES] = summarize_sizes(rows, network, join_sentences(progress, *notes))
         app.show()
 
 
 PAYMENTS: Final = 1_000  # per bar
 
 
+@as_experiment
 async def trace_payers(app: Program) -> None:
     """Measure how many senders of payments spies find, with and without Dandelion++, and store the results."""
     session = app.run_shown
+    text = join_sentences(
+        "Dandelion++ sends payments on a detour, so spies find fewer payers.",
+        f"Simulated: {PAYMENTS} payments per bar, in a separate network of {NODES} nodes without faults.",
+        describe_left_out(session.simulation.world, session.simulation.list_commands()),
+    )
     bars = list[Bar]()
     app.show_notice(f"Tracing {PAYMENTS} payments for each bar.")
     for share, is_hidden in product((0.05, 0.1, 0.2), (False, True)):
         given = session.simulation.seed, PAYMENTS, share, is_hidden
         found = 100 * (await run_beside(measure_who_paid, *given, lambda _: None)).measured
         bars.append(Bar("Dandelion" if is_hidden else f"{100 * share:.0f} % spies", (found,), f"{found:.0f} %"))
-        session.results[SPIES] = ExperimentResult(
-            "Dandelion++ sends payments on a detour, so spies find fewer payers.", tuple(bars)
-        )
+        session.results[SPIES] = ExperimentResult(text, tuple(bars))
         app.show()

@@ -8,18 +8,23 @@ from typing import Any, Final, NamedTuple
 import numpy as np
 
 from app.base.commands import name_key
-from app.base.formatting import format_bytes, name_node, plural
+from app.base.formatting import format_bytes, join_names, name_node, plural
 from app.base.models import Bar, ComparedBar, ExperimentResult
 from app.run.address_holders import get_person_name
 from app.run.attacks import describe_attack, get_beginning
 from app.run.attacks.base import AttackStatus, get_share
+from app.run.commands.given_commands import iter_commands
 from app.run.faults.byzantine import list_dishonest
-from app.run.faults.syntax import write_fault
+from app.run.faults.healing import find_cure
+from app.run.faults.liveness import is_halted
+from app.run.faults.sides import list_sides
+from app.views.lab.captions import join_sentences, name_fault, name_time
 from app.views.lab.scoreboard import Score, describe_failed_runs, describe_noted_runs, has_failed, name_protocol
-from chain.simulation.commands import DoubleSpend
+from chain.lab.fault_plan import begins_fault, ends_fault
+from chain.simulation.commands import Command, CutLink, CutNode, DoubleSpend, Heal, HoldMessages
 from chain.simulation.facts import compute_heads, compute_reward_shares
 from chain.simulation.world import World
-from chain.units import SECOND, TimeUs
+from chain.units import NEVER, SECOND, TimeUs
 
 MAX_BARS: Final = 8
 RECENT_BLOCKS: Final = 100
@@ -45,12 +50,35 @@ def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
     """Return the status of the latest attack, or how it was when it was ended, and a chart of its effect."""
     for moment_us in (at_us, *_list_attack_ends(world, at_us)):
         attack = describe_attack(world, moment_us)
+        if not attack.text:
+            continue
         if attack.censors:
             bars = _build_payment_bars(world, attack, moment_us)
-            return ExperimentResult(attack.text, bars, "payments per block")
-        if attack.text:
-            return ExperimentResult(attack.text, _build_reward_bars(world, attack.since_us, moment_us))
+            scope = f"The bars cover the latest {RECENT_BLOCKS} blocks at most."
+        else:
+            bars = _build_reward_bars(world, attack.since_us, moment_us)
+            scope = (
+                f"The bars show {len(bars)} of {world.node_count} nodes." if 0 < len(bars) < world.node_count else ""
+            )
+        halt = _describe_halt(world, _list_moments(attack.since_us, moment_us))
+        caption = join_sentences(halt, f"Measured in this run, attacked at {name_time(attack.since_us)}.", scope)
+        return ExperimentResult(f"{attack.text}\n{caption}", bars, "payments per block" if attack.censors else "")
     return None
+
+
+def _list_moments(since_us: int, until_us: int) -> list[TimeUs]:
+    """Return evenly spaced moments of a period, one for each bar."""
+    return [TimeUs(since_us + (until_us - since_us) * number // MAX_BARS) for number in range(1, MAX_BARS + 1)]
+
+
+def _describe_halt(world: World, moments: Sequence[TimeUs]) -> str:
+    """Return whether the open run stood still at any of some moments, as its other screens would have said."""
+    if any(is_halted(world, moment_us) for moment_us in moments):
+        return "The chain halted."
+    strongest_sides = (side for moment_us in moments for side in list_sides(world, moment_us)[:1])
+    if any(side.course == "unfinal" for side in strongest_sides):
+        return "Finality halted for lack of a quorum."
+    return ""
 
 
 def _list_attack_ends(world: World, at_us: TimeUs) -> list[TimeUs]:
@@ -102,36 +130,61 @@ def _build_reward_bars(world: World, since_us: TimeUs, at_us: TimeUs) -> tuple[B
 
 def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
     """Return how many nodes have agreed on a head since the latest fault began."""
-    fault = next((fault for fault in reversed(world.faults) if fault.since_us < at_us), None)
-    if fault is None:
+    faults = ((time_us, command) for time_us, command in iter_commands(world, 0, at_us) if begins_fault(command))
+    if (latest := next(faults, None)) is None:
         return None
+    since_us, fault = latest
+    end_us = _find_end_us(world, fault, since_us)
+    moments = _list_moments(since_us, min(at_us, 2 * end_us - since_us))
     bars = []
-    for number in range(1, MAX_BARS + 1):
-        span_us = (min(at_us, 2 * fault.until_us - fault.since_us) - fault.since_us) * number // MAX_BARS
-        _, counts = np.unique(compute_heads(world, TimeUs(fault.since_us + span_us)), return_counts=True)
+    for moment_us in moments:
+        _, counts = np.unique(compute_heads(world, moment_us), return_counts=True)
         most = int(counts.max())
-        bars.append(Bar(f"{span_us / SECOND:.0f} s", (most, world.node_count - most), str(most)))
-    return ExperimentResult(f"The last fault was: {write_fault(fault.command)}.", tuple(bars))
+        bars.append(Bar(f"{(moment_us - since_us) / SECOND:.0f} s", (most, world.node_count - most), str(most)))
+    text = join_sentences(
+        f"The last fault was: {name_fault(world, fault)}.",
+        f"It ended at {name_time(end_us)}." if end_us <= at_us else "",
+        _describe_halt(world, _list_moments(since_us, max(since_us, min(at_us, end_us - 1)))),
+        f"Measured in this run, at {MAX_BARS} moments between {name_time(since_us)} and {name_time(moments[-1])}.",
+    )
+    return ExperimentResult(text, tuple(bars))
 
 
-def summarize_futures(summary: dict[str, Any]) -> ExperimentResult:
-    """Return the result of simulated futures, with the frequency of each event."""
-    bars = tuple(Bar(name, (count,), str(count)) for name, count in summary["facts"].items())
-    return ExperimentResult(f"{summary['answer'].capitalize()}.", bars)
+def _find_end_us(world: World, fault: Command, since_us: TimeUs) -> int:
+    """Return when a fault of the run ended, or NEVER."""
+    for known in reversed(world.faults):
+        if known.since_us == since_us and known.command == fault:
+            return known.until_us
+    end_us = since_us + fault.release_us if isinstance(fault, HoldMessages) else NEVER
+    cure = find_cure(fault)
+    for time_us, command in iter_commands(world, since_us, NEVER):
+        if time_us == since_us and command == fault:
+            break
+        is_cured = cure is not None and ends_fault(command) and find_cure(command) == cure
+        is_healed = command == Heal() and isinstance(fault, CutNode | CutLink | HoldMessages)
+        if is_cured or is_healed:
+            end_us = min(end_us, time_us)
+    return end_us
+
+
+def summarize_futures(summary: dict[str, Any], text: str) -> ExperimentResult:
+    """Return the result of simulated futures, with the frequency of each event. The text covers a partition."""
+    bars = tuple(Bar(name, (count,), str(count)) for name, count in summary["facts"].items() if name != "unhealed")
+    return ExperimentResult(text, bars)
 
 
 BAR_CELLS: Final = 10
 """Room for the name below a bar."""
 
 
-def summarize_scores(scores: Sequence[Score]) -> ExperimentResult:
+def summarize_scores(scores: Sequence[Score], caption: str = "") -> ExperimentResult:
     """Return the time to finality under each protocol."""
     failures = describe_failed_runs(scores)
     text = f"{plural(len(scores), 'protocol')} compared. Press enter for all figures."
     if len(failures) > 1:
         failures = [f"Safety or liveness failed under {len(failures)} protocols."]
     return ExperimentResult(
-        " ".join([*failures, text, *describe_noted_runs(scores)]), tuple(map(_build_wait_bar, scores))
+        join_sentences(*failures, text, caption, *describe_noted_runs(scores)), tuple(map(_build_wait_bar, scores))
     )
 
 
@@ -143,13 +196,32 @@ def _build_wait_bar(score: Score) -> Bar:
     return Bar(name, (wait or 0,), f"{wait:.3g} s" if wait else "not yet")
 
 
-def summarize_sizes(rows: list[dict[str, Any]], network: str) -> ExperimentResult:
-    """Return the share of stale blocks by block size, and in which network."""
-    sizes = sorted((int(row[SIZE_KEY]), 100 * row["stale_rate"], row["capacity_per_s"]) for row in rows)
-    bars = tuple(Bar(format_bytes(size), (stale,), f"{stale:.2g} %") for size, stale, _ in sizes)
-    size, stale, capacity = sizes[-1]
-    text = f"blocks of {format_bytes(size)} have room for {capacity:.0f} payments a second. {stale:.2g} % are stale."
-    return ExperimentResult(f"{network}: {text}", bars)
+def summarize_sizes(rows: list[dict[str, Any]], network: str, caption: str) -> ExperimentResult:
+    """Return the share of stale blocks by block size. Runs that stood still are marked instead."""
+    bars = []
+    failed_sizes: dict[str, list[str]] = {}
+    finding = "no run kept going."
+    for row in sorted(rows, key=lambda row: int(row[SIZE_KEY])):
+        size = format_bytes(int(row[SIZE_KEY]))
+        stale = 100 * row["stale_rate"]
+        failure = _name_standstill(row)
+        bars.append(Bar(size, (stale,), failure or f"{stale:.2g} %"))
+        if failure:
+            failed_sizes.setdefault(failure, []).append(size)
+        else:
+            room = f"{row['capacity_per_s']:.0f} payments a second"
+            finding = f"blocks of {size} have room for {room}. {stale:.2g} % are stale."
+    failures = (f"{_STANDSTILLS[failure]} at {join_names(sizes)}." for failure, sizes in failed_sizes.items())
+    return ExperimentResult(join_sentences(f"{network}: {finding}", *failures, caption), tuple(bars))
+
+
+_STANDSTILLS: Final = {"halted": "The chain halted", "stuck": "Finality was stuck", "no blocks": "No block was made"}
+
+
+def _name_standstill(row: dict[str, Any]) -> str:
+    if row["has_halted"]:
+        return "halted" if row["halted_seconds"] else "stuck"
+    return "" if row["blocks"] else "no blocks"
 
 
 SIZE_KEY: Final = "network.block_bytes"
@@ -189,7 +261,8 @@ EXPERIMENTS: Final = (
         key=name_key("lab.compare"),
         page="",
         unit="seconds until a payment is final",
-        why="The same scenario, from its beginning and with the same seed, once under each protocol.",
+        why="The same scenario, from its beginning and with the same seed, once under each protocol. "
+        "Your faults begin and end at the same times as in this run.",
     ),
     Experiment(
         title=SIZES,

@@ -8,7 +8,7 @@ from app.run.faults.syntax import add_faults
 from app.run.saves.starting import read_shipped_scenario
 from chain.adversary.double_spending import DoubleSpending
 from chain.lab.attack_simulations import build_network
-from chain.lab.futures import Future, compute_chance, open_run, run_future, summarize
+from chain.lab.futures import Future, compute_chance, find_payment, open_run, run_future, summarize
 from chain.replay import iter_verification, record
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import DoubleSpend, MineBlock, Redraw, RequestCoins, SetTraffic
@@ -71,9 +71,12 @@ def test_a_lead_raises_the_chance() -> None:
     assert chances == sorted(set(chances))
     agent.is_over = True
     assert compute_chance(simulation) is None
+    assert find_payment(simulation) is None, "a finished attack is not followed"
 
 
-@pytest.mark.parametrize(("where", "facts"), [("half for 1h", ("fork", "split")), ("half for 15s", ("fork",))])
+@pytest.mark.parametrize(
+    ("where", "facts"), [("half for 1h", ("fork", "split", "unhealed")), ("half for 15s", ("fork",))]
+)
 def test_a_fork_that_goes_on_counts_without_a_new_rival(where, facts) -> None:
     scenario = apply_settings(read_shipped_scenario("sandbox"), ["consensus.mining='manual'", "network.nodes=4"])
     simulation = build(add_faults(scenario, [f"0s partition {where}"]), 7)
@@ -87,7 +90,9 @@ def test_a_fork_that_goes_on_counts_without_a_new_rival(where, facts) -> None:
     assert run_future(Future(json.dumps(record(simulation)).encode(), 10 * SECOND, 60 * SECOND, 1)) == facts
 
 
-@pytest.mark.parametrize(("span", "facts"), [("1h", ("fork", "split")), ("15s", ("fork", "reversed"))])
+@pytest.mark.parametrize(
+    ("span", "facts"), [("1h", ("fork", "split", "undecided", "unhealed")), ("15s", ("fork", "reversed"))]
+)
 def test_a_payment_is_not_reversed_while_its_side_is_merely_behind(span, facts) -> None:
     settings = ["consensus.mining='manual'", "network.nodes=4", "traffic.rate_per_s=0"]
     scenario = apply_settings(read_shipped_scenario("sandbox"), settings)

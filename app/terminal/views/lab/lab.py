@@ -2,7 +2,7 @@
 
 ``c`` starts a comparison of the selected protocols, and ``x`` stops it. The runs are computed in a thread, in slices of
 a few milliseconds, so that the interface stays responsive. They start from the beginning of the scenario with the same
-seed, and do not affect the run on screen.
+seed and faults, and do not affect the run on screen.
 """
 
 import asyncio
@@ -16,7 +16,7 @@ from typing import Final
 from textual import events, getters, on
 from textual.actions import SkipAction
 from textual.app import ComposeResult
-from textual.containers import Horizontal, Vertical, VerticalScroll
+from textual.containers import Horizontal, Vertical
 from textual.widgets import Button, Input, Static
 from textual.worker import Worker
 
@@ -25,14 +25,16 @@ from app.base.commands import name_key
 from app.base.crash_report import OUT_OF_MEMORY
 from app.base.models import Cell, Column, Explanation, Table
 from app.base.text import clean
-from app.run.commands.caveats import list_caveats
+from app.run.futures.switching import advance
 from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.run.saves.starting import forget_chain
 from app.run.session import Session
 from app.terminal.shell.bindings import CommandButtons, get_bindings
 from app.terminal.shell.dialogs import build_save_dialog
+from app.terminal.shell.experiments import is_experimenting, stop_experiment
 from app.terminal.shell.panels import Pace, Panel, Panels
 from app.terminal.shell.view import View
+from app.terminal.views.lab.notes import ResultNotes, ResultPanel
 from app.terminal.widgets.charts import Histogram
 from app.terminal.widgets.gallery import Exhibit, Gallery
 from app.terminal.widgets.keys import bind
@@ -41,10 +43,13 @@ from app.terminal.widgets.run_memory import LASTING, OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.terminal.widgets.workers import start_worker
 from app.views.lab import scoreboard as present
+from app.views.lab.captions import describe_comparison
 from app.views.lab.experiments import COMPARE, EXPERIMENTS, Experiment, summarize_scores
 from chain.errors import ChainroomError, InvalidInput, InvalidScenario
 from chain.lab.compare import Comparison
+from chain.lab.fault_plan import FaultStep, get_healed_number, plan_faults
 from chain.scenario import Scenario
+from chain.simulation.commands import CommandEntry
 from chain.units import DAY, TimeUs, parse_span
 
 SLICE_S: Final = 0.012
@@ -68,7 +73,9 @@ class LabView(Panels, View):
     LabView Horizontal { height: 1fr; width: 1fr; }
     LabView.-comparing ExperimentMenu, LabView > Horizontal { display: none; }
     LabView.-comparing > Horizontal { display: block; }
-    LabView #lab-failures { display: none; height: auto; max-height: 33%; padding: 0 1; }
+    LabView #lab-failures { display: none; max-height: 30%; }
+    LabView #lab-caption { display: none; max-height: 30%; }
+    LabView.-comparing.-scored #lab-caption { display: block; }
     LabView.-comparing.-failed #lab-failures { display: block; }
     LabView #lab-failures Static { color: $text-warning; }
     LabView #lab-choice { width: 34; }
@@ -85,13 +92,13 @@ class LabView(Panels, View):
     _comparison: OfRun[Comparison | None] = None
     _worker: OfRun[Worker[None] | None] = None
     _scores: OfRun[Sequence[present.Score]] = ()
+    _caption: OfRun[str] = ""
     _first: OfRun[int] = 0
 
     def compose(self) -> ComposeResult:
         """Lay out the experiments and the initially hidden comparison."""
         yield ExperimentMenu()
-        with VerticalScroll(id="lab-failures", can_focus=False):
-            yield Static(markup=False)
+        yield ResultNotes(id="lab-failures")
         with Horizontal():
             with Vertical(id="lab-choice", classes="panel"):
                 yield VirtualTable((Column("protocol", 24, is_flexible=True),), id="lab-protocols", classes=LASTING)
@@ -100,6 +107,7 @@ class LabView(Panels, View):
                 yield Static(id="lab-state", markup=False)
                 yield CommandButtons("lab")
             yield VirtualTable((), id="lab-board", classes="panel")
+        yield ResultNotes(id="lab-caption")
 
     def on_mount(self) -> None:
         """Show the protocols."""
@@ -116,6 +124,8 @@ class LabView(Panels, View):
         """Update the progress of a comparison and the experiments."""
         if self.is_new("run", None):
             self._show_state()
+            self._show_board()
+        if self.is_new("width", self._board.size.width):  # folding the panels changes it after a resize
             self._show_board()
         if self._worker is not None:
             self._show_state()
@@ -160,7 +170,9 @@ class LabView(Panels, View):
         self._first = min(self._first, self._count_positions() - 1)
         self._board.show_table(present.build_board(self._scores, self._first, self._board.size.width))
         failures = present.describe_failed_runs(self._scores) + present.describe_noted_runs(self._scores)
-        self.query_one("#lab-failures Static", Static).update("\n".join(clean(line, 500) for line in failures))
+        self.query_one("#lab-failures", ResultNotes).show("\n".join(failures))
+        self.query_one("#lab-caption", ResultNotes).show(self._caption)
+        self.set_class(bool(self._scores), "-scored")
         self.set_class(bool(failures), "-failed")
         self.fold()
 
@@ -256,19 +268,20 @@ class LabView(Panels, View):
     async def _compare(self, scenario: Scenario, chosen: tuple[str, ...], seed: int, until_us: TimeUs) -> None:
         """Run slice by slice in a thread, and show each result as soon as it is available."""
         problem = ""
+        session = self.app.run_shown
         try:
-            comparison = await run_beside(Comparison, scenario, chosen, seed, until_us)
+            session.settle()
+            entries = session.simulation.list_commands()
+            faults = await _plan_faults(session, entries)
+            comparison = await run_beside(Comparison, scenario, chosen, seed, until_us, faults=faults)
             self._comparison = comparison
             self._scores = []
-            shown = 0
+            self._show_board()
             while not await run_beside(run_slice, comparison):
-                if len(comparison.scores) > shown:
-                    shown = len(comparison.scores)
-                    self._take_scores(comparison)
+                if len(comparison.scores) > len(self._scores):
+                    self._take_scores(session, comparison, entries)
                 await asyncio.sleep(PAUSE_S)
-            self._take_scores(comparison)
-            for note in (*comparison.refusals, *list_caveats(comparison.list_scenarios(), until_us)):
-                self.app.show_notice(note, "warning")
+            self._take_scores(session, comparison, entries)
         except ChainroomError as error:
             problem = str(error)
         except MemoryError:
@@ -283,15 +296,19 @@ class LabView(Panels, View):
         if not problem and self._choice.has_focus:
             self._board.focus()  # where ? explains a row
 
-    def _take_scores(self, comparison: Comparison) -> None:
+    def _take_scores(self, session: Session, comparison: Comparison, entries: Sequence[CommandEntry]) -> None:
         self._scores = list(comparison.scores)
-        self.app.run_shown.results[COMPARE] = summarize_scores(self._scores)
+        self._caption = describe_comparison(session.simulation.world, comparison, entries)
+        session.results[COMPARE] = summarize_scores(self._scores, self._caption)
         self._show_board()
 
     def action_stop(self) -> None:
-        """Stop a comparison but keep its results."""
-        self._enter_comparison()
+        """Stop what is running, but keep its finished results."""
+        if is_experimenting(self.app):
+            stop_experiment(self.app)
+            self.app.show_notice("The experiment was stopped.")
         if self._worker is not None:
+            self._enter_comparison()
             self._worker.cancel()
             self._worker = None
             self._show_state(f"stopped; press {name_key('lab.compare')} to begin again")
@@ -299,7 +316,8 @@ class LabView(Panels, View):
     def action_export(self) -> None:
         """Write the results to a file."""
         if self._scores:
-            self.app.push_screen(build_save_dialog("comparison.csv", present.build_scores_csv(self._scores)))
+            lead = "The file has the figures, but not the caption that names the scenario and its faults."
+            self.app.push_screen(build_save_dialog("comparison.csv", present.build_scores_csv(self._scores), lead=lead))
         else:
             self.app.show_notice(f"There is nothing to save yet. Press {name_key('lab.compare')} to compare protocols.")
 
@@ -314,6 +332,17 @@ class LabView(Panels, View):
         if self.has_class("-comparing"):
             super().action_panel()
         self.call_after_refresh(self._show_board)  # the number of columns depends on the new size
+
+
+async def _plan_faults(session: Session, entries: Sequence[CommandEntry]) -> list[FaultStep]:
+    """Return the faults of the whole run. If a replay heals one that it hasn't reached yet, a copy runs ahead."""
+    run = session.simulation
+    unknown_us = [entry.time_us for entry in entries if get_healed_number(entry.command) > len(run.world.faults)]
+    if unknown_us:
+        run = run.copy()
+        for _ in advance(run, unknown_us[-1]):
+            await asyncio.sleep(0)
+    return plan_faults(run.world, entries)
 
 
 def run_slice(comparison: Comparison) -> bool:
@@ -354,7 +383,6 @@ class ExperimentMenu(Vertical):
 
     SCOPED_CSS = False  # a rule matches classes of the screen
     DEFAULT_CSS = """
-    ExperimentMenu Static { height: auto; max-height: 4; padding: 0 1; }
     ExperimentMenu Histogram, ExperimentMenu Gallery { height: 1fr; }
     ExperimentMenu.-tried Gallery { height: 16; }
     .-short ExperimentMenu.-tried Gallery { height: 8; }
@@ -371,8 +399,8 @@ class ExperimentMenu(Vertical):
 
     def compose(self) -> ComposeResult:
         yield Gallery(read_sketches(), id="lab-experiments")
-        with Vertical(id="lab-result", classes="panel"):
-            yield Static(markup=False)
+        with ResultPanel(id="lab-result", classes="panel"):
+            yield ResultNotes()
             yield Histogram(empty="")
 
     @property
@@ -397,8 +425,7 @@ class ExperimentMenu(Vertical):
             return
         text, bars, unit = result
         self.query_one("#lab-result").border_title = f"Last result · {unit or chosen.unit}" if bars else "Last result"
-        line = self.query_one(Static)
-        caption = self.screen.query_one("#caption", Static)
-        line.update(text := clean(text, 300))
-        line.display = not (bars and text in str(caption.content))  # the bars need the room
+        headline = str(self.screen.query_one("#caption", Static).content)
+        lines = (line for line in text.splitlines() if not (bars and line in headline))  # the bars need the room
+        self.query_one(ResultNotes).show("\n".join(lines))
         self.query_one(Histogram).show(bars)
