@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Iterator
 
-from app.base.commands import name_key
 from app.base.formatting import join_names, name_node
 from app.run.faults.byzantine import list_dishonest
 from app.run.faults.syntax import list_endings, write_fault
@@ -118,8 +117,7 @@ def describe_remains(world: World) -> str:
         sentences.append(f"The scenario's lag remains on {join_names(lags)}.")
     attackers = {c.get_node(ending) for ending in list_endings(world)} - {-1}
     if attackers:
-        way = f"press {name_key('do.fault')} and choose “End the attack”"
-        sentences.append(f"{name(sorted(attackers))} will remain dishonest until you {way}.")
+        sentences.append(f"The attack by {name(sorted(attackers))} remains. Search the menu for “End the attack”.")
     if dishonest := [node for node in list_dishonest(world, world.now_us) if node not in attackers]:
         sentences.append(f"The protocol is still being broken by {name(dishonest)}.")
     faults = (command for command in world.history.commands.values() if isinstance(command, c.Fault))
