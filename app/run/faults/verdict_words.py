@@ -62,7 +62,7 @@ def name_liveness(verdict: Verdict, mark: str = NOTE_MARK) -> str:
     if notes["has_finality"]:
         name = "held" if verdict["final_blocks"] else "no final block"  # the run may be too short to tell
     else:
-        name = "held for blocks" if notes["has_blocks"] else "no block"
+        name = "chain grew" if notes["has_blocks"] else "no block"
     return name + mark if notes["skipped_events"] or any(_iter_liveness_notes(notes)) else name
 
 

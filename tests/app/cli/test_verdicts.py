@@ -172,7 +172,7 @@ def test_held_says_what_the_protocol_promises(chainroom: Chainroom) -> None:
     assert "held at depth 6\n" in chainroom("run", "split.toml", "--until", "50s").stdout
     printed = chainroom("run", "split.toml", "--until", "50s", "--protocol", "./mine.py").stdout
     assert "not promised\n" in printed
-    assert "held for blocks," in printed
+    assert "chain grew," in printed
     assert "growing" not in chainroom("run", "split.toml", "--until", "1ms").stdout
 
 

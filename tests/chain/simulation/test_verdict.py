@@ -17,7 +17,7 @@ from chain.simulation.double_spend_attack import get_people
 from chain.simulation.joining import is_voted
 from chain.simulation.report import compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
-from chain.simulation.waiting import MANY_BLOCKS
+from chain.simulation.waiting import MANY_BLOCKS, list_passed_over
 from chain.units import SECOND
 from tests.chain.trace.schedules import read_source
 from tests.helpers.resting_protocol import build_streamlet
@@ -248,3 +248,18 @@ def test_paying_on_both_sides_is_a_double_spend_unless_only_the_fee_differs(amou
     pay(run, person=0, nonce=0, node=1, amount=amount, tip=200)
     run.run_until(120 * SECOND)
     assert compute_verdict(run.world)["notes"]["displaced_payments"] == expected
+
+
+@pytest.mark.parametrize(("rate", "expected"), [(0, 1), (10, 0)])
+def test_a_payment_that_the_base_fee_has_overtaken_does_not_count_as_waiting(rate: int, expected: int) -> None:
+    run = begin(f"proof-of-authority traffic.rate_per_s=0", "1s partition n00", f"3s traffic {rate}")
+    run.run_until(2 * SECOND)
+    world = run.world
+    pay(run, person=0, nonce=0, tip=1)
+    payment = world.transactions.records[-1]
+    while world.get_canonical().height < 2 * MANY_BLOCKS:
+        run.run_until(run.now_us + SECOND)
+    path = [*world.tree.iter_branch(world.get_canonical())][::-1]
+    highest_fee = max(record.block.header.base_fee_per_gas for record in path[-MANY_BLOCKS:])
+    assert (payment.signed.transaction.max_fee_per_gas >= highest_fee) == bool(expected)
+    assert list_passed_over(world, path, 0).count(payment) == expected
