@@ -255,7 +255,11 @@ def test_a_payment_that_the_base_fee_has_overtaken_does_not_count_as_waiting(rat
     run = begin(f"proof-of-authority traffic.rate_per_s=0", "1s partition n00", f"3s traffic {rate}")
     run.run_until(2 * SECOND)
     world = run.world
-    pay(run, person=0, nonce=0, tip=1)
+    payer, payee, *_ = get_people(world)
+    half_fee = world.ledger.next_base_fee(world.get_canonical().hash) // 2  # the fee cap is twice this, plus the tip
+    assert world.submit_transaction(
+        0, payer.sign(world.setup.ledger.chain_id, 0, Transfer(payee.address, 1), half_fee, 2)
+    )
     payment = world.transactions.records[-1]
     while world.get_canonical().height < 2 * MANY_BLOCKS:
         run.run_until(run.now_us + SECOND)
