@@ -21,7 +21,9 @@ from chain.lab.attack_cost import compute_majority_cost, compute_nakamoto_coeffi
 from chain.lab.energy import MODELLED, get_network
 from chain.lab.fault_plan import FaultStep, apply_step, begins_fault
 from chain.scenario import Scenario, apply_settings, build
-from chain.simulation.halts import HALTED_INTERVALS, MIN_DELAY_US, UNLUCKY_INTERVALS, count_intervals_to_finality
+from chain.simulation.halts import (
+    compute_judging_us,
+)
 from chain.simulation.joining import Joining
 from chain.simulation.report import compute_blocks, compute_energy_kwh, compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
@@ -61,7 +63,7 @@ class Comparison:
         """Build every run once, so that errors appear before the first one starts."""
         check_protocols(self.protocols)
         for protocol in self.protocols:
-            self.judging_us[protocol] = _compute_judging_us(self._build(protocol))
+            self.judging_us[protocol] = compute_judging_us(self._build(protocol).world)
 
     @property
     def is_done(self) -> bool:
@@ -120,14 +122,6 @@ class Comparison:
             return build(apply_settings(self.scenario, [f"consensus.protocol={protocol}"]), self.seed)
         except InvalidScenario as error:
             raise InvalidScenario(f"{error.thing} under {protocol}", error.value, error.allowed) from None
-
-
-def _compute_judging_us(simulation: Simulation) -> int:
-    """Return the time in which a halt, stuck finality or a deep split can be told from bad luck."""
-    world = simulation.world
-    to_finality = count_intervals_to_finality(world, len(get_holdings(simulation).nodes))
-    intervals = max(UNLUCKY_INTERVALS, to_finality) + HALTED_INTERVALS
-    return intervals * max(MIN_DELAY_US, world.consensus.rules.interval_us)
 
 
 def describe_refusals(simulation: Simulation) -> list[str]:

@@ -133,6 +133,8 @@ def compute_chance(simulation: Simulation) -> float | None:
     return None
 
 
+PAYMENT_FACTS: Final = ("reversed", "confirmed", "undecided")
+"""They are 0 if the futures follow no payment."""
 QUESTIONS: Final = {"reversed": "the payment is reversed", "fork": "the chain forks"}
 _RESERVATIONS: Final = {
     "undecided": "The payment is still undecided in {}.",
@@ -164,12 +166,12 @@ def summarize(simulation: Simulation, futures: Iterable[tuple[str, ...]], until_
     asked = "reversed" if find_payment(simulation) else "fork"
     answer = f"{QUESTIONS[asked]} in {facts[asked]} of {count} futures"
     chance = compute_chance(simulation)
-    names = ("reversed", "confirmed", "fork", "split", "undecided") if asked == "reversed" else ("fork", "split")
+    names = dict.fromkeys((asked, "reversed", "confirmed", "fork", "split", "undecided", "halted", "unhealed"))
     summary = {
         "at_seconds": simulation.now_us / SECOND,
         "until_seconds": until_us / SECOND,
         "count": count,
-        "facts": {name: facts[name] for name in (*names, "halted", "unhealed")},
+        "facts": {name: facts[name] for name in names},
     }
     if chance is not None:
         answer += f"; theory says {100 * chance:.3g} %"

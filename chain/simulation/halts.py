@@ -80,6 +80,15 @@ def count_intervals_to_finality(world: World, holders: int) -> int:
     return 2 * max(1, world.consensus.depth)
 
 
+def compute_judging_us(world: World) -> int:
+    """Return the time after a fault in which a halt, stuck finality or a deep split can be told from bad luck."""
+    rules = world.consensus.rules
+    power = rules.get_holdings(world.get_canonical().state, world.consensus.agents)
+    turn_us = _get_turn_us(world)
+    finality_us = count_intervals_to_finality(world, len(power.nodes)) * rules.interval_us + _get_grace_us(world, power)
+    return max(UNLUCKY_INTERVALS * turn_us, finality_us) + HALTED_INTERVALS * turn_us
+
+
 def compute_sync_delay_us(world: World) -> int:
     """Return the time within which the nodes of a working network agree on a block."""
     return max(MIN_DELAY_US, SYNC_INTERVALS * world.consensus.rules.interval_us)
@@ -178,9 +187,15 @@ def _keeps_pace(world: World, power: Holdings, waited: Sequence[Gap], overdue_us
     epoch_us = _get_epoch_us(world)
     if sum(gap.span_us for gap in waited) <= epoch_us + HALTED_INTERVALS * _get_turn_us(world):
         return True
-    rules = world.consensus.rules
-    grace_us = len(power.nodes) * _get_turn_us(world) if isinstance(rules, DelegatedRules) else epoch_us
-    return overdue_us <= grace_us and not any(_lacks_quorum(world, power, gap.until_us) for gap in waited)
+    is_within_grace = overdue_us <= _get_grace_us(world, power)
+    return is_within_grace and not any(_lacks_quorum(world, power, gap.until_us) for gap in waited)
+
+
+def _get_grace_us(world: World, power: Holdings) -> int:
+    """Return how long finality may be overdue while it has its quorum: a round of producers, or an epoch."""
+    if isinstance(world.consensus.rules, DelegatedRules):
+        return len(power.nodes) * _get_turn_us(world)
+    return _get_epoch_us(world)
 
 
 def _get_epoch_us(world: World) -> int:

@@ -21,6 +21,7 @@ from app.run.faults.sides import list_sides
 from app.views.lab.captions import join_sentences, name_fault, name_time
 from app.views.lab.scoreboard import Score, describe_failed_runs, describe_noted_runs, has_failed, name_protocol
 from chain.lab.fault_plan import begins_fault, ends_fault
+from chain.lab.futures import PAYMENT_FACTS
 from chain.simulation.commands import Command, CutLink, CutNode, DoubleSpend, Heal, HoldMessages
 from chain.simulation.facts import compute_heads, compute_reward_shares
 from chain.simulation.world import World
@@ -60,7 +61,7 @@ def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
             scope = (
                 f"The bars show {len(bars)} of {world.node_count} nodes." if 0 < len(bars) < world.node_count else ""
             )
-        halt = _describe_halt(world, _list_moments(attack.since_us, moment_us))
+        halt = _describe_halt(world, attack.since_us, moment_us)
         caption = join_sentences(halt, f"Measured in this run, attacked at {name_time(attack.since_us)}.", scope)
         return ExperimentResult(f"{attack.text}\n{caption}", bars, "payments per block" if attack.censors else "")
     return None
@@ -71,8 +72,12 @@ def _list_moments(since_us: int, until_us: int) -> list[TimeUs]:
     return [TimeUs(since_us + (until_us - since_us) * number // MAX_BARS) for number in range(1, MAX_BARS + 1)]
 
 
-def _describe_halt(world: World, moments: Sequence[TimeUs]) -> str:
-    """Return whether the open run stood still at any of some moments, as its other screens would have said."""
+def _describe_halt(world: World, since_us: int, until_us: int) -> str:
+    """Return whether the open run stood still in a period. However brief a halt is, it shows before its fault ends."""
+    ends_us = {fault.until_us for fault in world.faults}
+    ends_us |= {time_us for time_us, command in iter_commands(world, since_us, until_us) if ends_fault(command)}
+    moments = _list_moments(since_us, until_us)
+    moments += [TimeUs(end_us - 1) for end_us in sorted(ends_us) if since_us < end_us <= until_us]
     if any(is_halted(world, moment_us) for moment_us in moments):
         return "The chain halted."
     strongest_sides = (side for moment_us in moments for side in list_sides(world, moment_us)[:1])
@@ -144,7 +149,7 @@ def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
     text = join_sentences(
         f"The last fault was: {name_fault(world, fault)}.",
         f"It ended at {name_time(end_us)}." if end_us <= at_us else "",
-        _describe_halt(world, _list_moments(since_us, max(since_us, min(at_us, end_us - 1)))),
+        _describe_halt(world, since_us, max(since_us, min(at_us, end_us - 1))),
         f"Measured in this run, at {MAX_BARS} moments between {name_time(since_us)} and {name_time(moments[-1])}.",
     )
     return ExperimentResult(text, tuple(bars))
@@ -169,7 +174,9 @@ def _find_end_us(world: World, fault: Command, since_us: TimeUs) -> int:
 
 def summarize_futures(summary: dict[str, Any], text: str) -> ExperimentResult:
     """Return the result of simulated futures, with the frequency of each event. The text covers a partition."""
-    bars = tuple(Bar(name, (count,), str(count)) for name, count in summary["facts"].items() if name != "unhealed")
+    asked = next(iter(summary["facts"]))
+    hidden = ("unhealed",) if asked in PAYMENT_FACTS else ("unhealed", *PAYMENT_FACTS)
+    bars = tuple(Bar(name, (count,), str(count)) for name, count in summary["facts"].items() if name not in hidden)
     return ExperimentResult(text, bars)
 
 

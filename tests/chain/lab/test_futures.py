@@ -72,6 +72,7 @@ def test_a_lead_raises_the_chance() -> None:
     agent.is_over = True
     assert compute_chance(simulation) is None
     assert find_payment(simulation) is None, "a finished attack is not followed"
+    assert {"reversed", "confirmed"} <= summarize(simulation, [()], simulation.now_us)["facts"].keys()
 
 
 @pytest.mark.parametrize(

@@ -252,7 +252,7 @@ def test_paying_on_both_sides_is_a_double_spend_unless_only_the_fee_differs(amou
 
 @pytest.mark.parametrize(("rate", "expected"), [(0, 1), (10, 0)])
 def test_a_payment_that_the_base_fee_has_overtaken_does_not_count_as_waiting(rate: int, expected: int) -> None:
-    run = begin(f"proof-of-authority traffic.rate_per_s=0", "1s partition n00", f"3s traffic {rate}")
+    run = begin("proof-of-authority traffic.rate_per_s=0", "1s partition n00", f"3s traffic {rate}")
     run.run_until(2 * SECOND)
     world = run.world
     payer, payee, *_ = get_people(world)

@@ -1,0 +1,20 @@
+"""A card marks a halt even if it lies between the moments that its bars show."""
+
+import pytest
+
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
+from app.views.lab.experiments import measure_attack
+from chain.scenario import apply_settings, build
+from chain.simulation.commands import TurnByzantine
+from chain.units import SECOND
+
+
+@pytest.mark.parametrize(("fault", "is_halted"), [("stop all for 20s", True), ("stop n03 for 20s", False)])
+def test_a_brief_halt_during_a_long_attack_is_marked(fault, is_halted):
+    run = build(apply_settings(read_shipped_scenario("classroom"), ["traffic.rate_per_s=0"]), 1)
+    run.run_until(SECOND)
+    run.submit(TurnByzantine(0, "selfish"))
+    run.submit(parse_fault(fault))
+    run.run_until(400 * SECOND)
+    assert ("The chain halted." in measure_attack(run.world, run.now_us).text) == is_halted
