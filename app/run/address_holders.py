@@ -30,7 +30,16 @@ NO_LABELS: Final[Mapping[Address, str]] = {}
 NO_NOTES: Final[Mapping[Hash, str]] = {}
 
 HolderKind = Literal[
-    "own account", "watched", "address book", "participant", "person", "miner", "member", "faucet", "contract"
+    "own account",
+    "other wallet",
+    "watched",
+    "address book",
+    "participant",
+    "person",
+    "miner",
+    "member",
+    "faucet",
+    "contract",
 ]
 ZERO_NAME: Final = "zero address"
 _SIMULATED_NAME: Final = re.compile(rf"n\d\d+|faucet|{ZERO_NAME}", re.IGNORECASE)
@@ -139,6 +148,7 @@ class Holders:
         notes: Mapping[Hash, str] = NO_NOTES,
         kinds: Mapping[Address, HolderKind] = NO_KINDS,
         name_code: Callable[[Call | Create], str] = lambda _: "",
+        elsewhere: Mapping[Address, Holder] | None = None,
     ) -> None:
         self._world = world
         self._simulated = _get_simulated(world)
@@ -152,6 +162,8 @@ class Holders:
         """The user's notes on transactions, by ID."""
         self.kinds = kinds
         """Kinds of the labelled addresses. Contacts are left out."""
+        self.elsewhere = elsewhere or {}
+        """The accounts of the user's other wallets. Any other name of an address takes precedence."""
         self._name_code = name_code
         self._is_ethereum = has_ethereum_addresses(self.ledger)
         self.counts_ether = False
@@ -168,7 +180,7 @@ class Holders:
         """Return an address's holder, or None if unknown."""
         label = self.labels.get(address)
         if label is None:
-            return self._simulated.get(address)
+            return self._simulated.get(address) or self.elsewhere.get(address)
         name = clean(label, 40)
         kind = self.kinds.get(address, "address book")
         if _SIMULATED_NAME.fullmatch(name) and self._simulated.get(address, ("",))[0] != name:

@@ -1,5 +1,6 @@
 """Small dialogs of the wallet. Each returns a value through ``dismiss``, or None if the user goes back."""
 
+from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
@@ -16,7 +17,7 @@ from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.run import reasons
-from app.run.address_holders import Holders, write_address
+from app.run.address_holders import Holders, fold_name, write_address
 from app.run.advice import get_advice
 from app.run.faults.healing import can_heal, heal
 from app.run.payments.outlook import Outlook
@@ -24,7 +25,7 @@ from app.run.payments.signing_warnings import Preview
 from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
-from app.terminal.wallet_dialogs.holders import write_account
+from app.terminal.wallet_dialogs.holders import build_holder_elsewhere, write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
@@ -34,7 +35,7 @@ from app.views.wallet.wallet import Wallets, get_kind
 from chain.errors import ChainroomError
 from chain.ledger.parameters import LedgerParameters
 from chain.units import Address
-from chain.wallet.address import decode_address
+from chain.wallet.address import decode_address, is_address
 
 RENEW_EVERY_S: Final = 0.25
 QUICK_GAS: Final = 2_000_000
@@ -123,7 +124,7 @@ class ContactDialog(Dialog):
 
     def _save(self, label: str, address: str, *replaced: Contact) -> Contact | Form:
         try:
-            return self._book.add(label, address, (*self._edited, *replaced))
+            return self._book.add(label, address, (*self._edited, *replaced), ignores_case=True)
         except NameTaken as error:
             return self._ask_to_replace(error.contact, address)
 
@@ -149,6 +150,8 @@ class Recipient(NamedTuple):
     name: str
     kind: str
     address: Address
+    wallet: str = ""
+    """The name of the wallet that has this account, if that is not the open one."""
 
 
 def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount) -> tuple[Recipient, ...]:
@@ -174,7 +177,32 @@ def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount
         taken.add(name.casefold())
         if not is_own:
             taken_by_others.add(name.casefold())
-    return tuple(found.values())
+    listed = tuple(found.values())
+    return (*listed, *_list_elsewhere(wallets, holders, listed))
+
+
+def _list_elsewhere(wallets: Wallets, holders: Holders, listed: Sequence[Recipient]) -> list[Recipient]:
+    """Return the accounts of the other wallets, under names that can't mean anybody else."""
+    reserved = [fold_name(name) for name in (*(other.name for other in listed), *holders.labels.values())]
+    offered = {(other.name, other.address) for other in listed}
+    accounts = wallets.list_accounts_elsewhere()
+    addresses = defaultdict[str, set[Address]](set)
+    for account, _ in accounts:
+        addresses[fold_name(account.label)].add(account.address)
+    found = dict[str, Recipient]()
+    for account, wallet_name in accounts:
+        if (account.label, account.address) in offered:
+            continue
+        offered.add((account.label, account.address))
+        holder = build_holder_elsewhere(account, wallet_name)
+        label = fold_name(account.label)
+        is_taken = any(name.startswith(label) for name in reserved)  # the form completes the beginning of a name
+        is_ambiguous = is_taken or len(addresses[label]) > 1 or is_address(account.label)
+        name = holder.name if is_ambiguous else account.label
+        if fold_name(name) in (*reserved, *found):
+            name = f"{name} ({holders.shorten(account.address)})"
+        found[fold_name(name)] = Recipient(name, holder.kind, account.address, wallet_name)
+    return list(found.values())
 
 
 class RecipientDialog(ChoiceDialog):
@@ -182,7 +210,11 @@ class RecipientDialog(ChoiceDialog):
 
     def __init__(self, recipients: Sequence[Recipient], ledger: LedgerParameters) -> None:
         lines = [
-            Choice(str(index), recipient.name, f"{recipient.kind:<16}{write_address(recipient.address, ledger)[:14]}…")
+            Choice(
+                str(index),
+                recipient.name,
+                f"{recipient.kind:<16}{write_address(recipient.address, ledger)[:14]}…  {recipient.wallet}".rstrip(),
+            )
             for index, recipient in enumerate(recipients)
         ]
         super().__init__("Select a recipient", lines, hint="type part of a name")

@@ -12,7 +12,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import make_directory
 from app.base.storage.errors import MissingFile, WeakPassword
 from app.base.storage.import_export import propose_path, read_path, read_text
-from app.base.storage.wallet_files import name_twins, name_wallet
+from app.base.storage.wallet_files import WalletSummary, name_twins, name_wallet
 from app.base.text import clean
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
@@ -103,14 +103,20 @@ async def part_with_throwaway(app: WalletProgram) -> bool:
     return bool(choice == "leave")
 
 
-async def restore_wallet(app: WalletProgram) -> None:
-    """Restore a wallet from its recovery phrase."""
+async def restore_wallet(app: WalletProgram, forgotten: WalletSummary | None = None) -> None:
+    """Restore a wallet from its recovery phrase. ``forgotten`` is a wallet whose password the user has forgotten."""
     if not await part_with_throwaway(app):
         return
-    dialog = RestoreWallet(app.wallets)
+    dialog = RestoreWallet(app.wallets, forgotten)
     account = await app.push_screen_wait(dialog)
     if isinstance(account, WalletAccount):
         app.action_go("wallet")
+        if forgotten is not None and forgotten.first_address == account.address:
+            app.show_notice(
+                f"The {app.wallets.noun} has your new password and all the accounts of "
+                f"“{app.wallets.name_wallet(forgotten)}”, which you can now delete."
+            )
+            return
         twins = name_twins(app.wallets.list_wallets(), app.wallets.keystore.path)
         note = f" It shows the same coins as {clean(twins)}, because it has the same account." if twins else ""
         restored = f"{clean(account.label, 40)} is restored, and the {app.wallets.noun} is unlocked.{note}"
@@ -124,7 +130,7 @@ async def restore_wallet(app: WalletProgram) -> None:
 async def unlock(app: WalletProgram, why: str = "") -> bool:
     """Ask for the password if the wallet is locked. Return whether it is unlocked now."""
     if app.wallets.is_locked and await app.push_screen_wait(UnlockDialog(app.wallets, why)) == "restore":
-        await restore_wallet(app)
+        await restore_wallet(app, app.wallets.summary)
     return not app.wallets.is_locked
 
 

@@ -6,7 +6,7 @@ functions handle batches, scheduled payments, replacements and multisig payments
 
 import asyncio
 import re
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from typing import Final
 
@@ -15,14 +15,14 @@ from textual.widgets import Static
 from app.base.commands import name_entry, name_key
 from app.base.formatting import MOMENTS, format_clock, format_coins
 from app.base.models import Choice
+from app.base.storage.errors import StorageError
 from app.base.storage.import_export import read_text
 from app.base.text import clean
-from app.run.address_holders import write_address
 from app.run.engine_thread import run_in_turns
+from app.run.payments.action_words import describe_action
 from app.run.payments.payment import Payment, format_change
-from app.terminal.shell.clipboard import copy_text
-from app.terminal.shell.dialogs import SUBMIT_KEY, ChoiceDialog, TextDialog, build_save_dialog
-from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
+from app.terminal.shell.dialogs import SUBMIT_KEY, ChoiceDialog, TextDialog
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import find_page
 from app.terminal.wallet_dialogs.dialogs import (
@@ -37,9 +37,8 @@ from app.terminal.wallet_dialogs.dialogs import (
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import need_account, restore_wallet, unlock
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
+from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
-from app.terminal.wallet_dialogs.widgets import Lines, Span
 from app.terminal.widgets.workers import start_worker
 from app.views.wallet.batch_payments import parse_payments
 from app.views.wallet.multisig_proposals import (
@@ -63,7 +62,7 @@ WATCH_SPEED: Final = 2.0
 WATCH_EVERY_S: Final = 0.1
 _REPLACING: Final = {
     True: "This sends a tiny amount to yourself, with the same nonce {nonce} and a higher fee. Only one of the two "
-    "payments can get into a block, and nodes keep the one with the higher fee.",
+    "transactions can get into a block, and nodes keep the one with the higher fee.",
     False: "This replaces the payment, with the same nonce {nonce} and a higher fee. Only one of the two can get into "
     "a block, and nodes keep the one with the higher fee.",
 }
@@ -85,7 +84,7 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
     if answer is True and app.wallets.is_locked:  # it has locked itself during the review
         answer = await app.push_screen_wait(UnlockDialog(app.wallets, "Unlock the wallet to sign."))
     if answer == "restore":
-        await restore_wallet(app)
+        await restore_wallet(app, app.wallets.summary)
         account = app.wallets.get_account(draft.account.address)
         if account is None or account.is_watch_only:
             raise ChainroomError(f"Nothing was sent: the restored wallet has no key of {clean(draft.account.label)}.")
@@ -99,8 +98,11 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
     return True
 
 
-def submit(app: WalletProgram, signed: SignedTransaction) -> None:
-    """Submit a signed transaction, and follow it if it is a single payment. Raises CommandRefused."""
+def submit(app: WalletProgram, signed: SignedTransaction) -> bool:
+    """Submit a signed transaction, and follow it if it is a single payment.
+
+    Return whether the node accepted it. Raises CommandRefused.
+    """
     refusal = None
     try:
         app.payments.submit(signed)
@@ -108,7 +110,7 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> None:
         refusal = error
     is_payment = isinstance(signed.transaction.action, Transfer)  # batches, calls and votes have their own pages
     if is_payment and find_page("timeline.follow:follow_signed")(app, signed.id):
-        return
+        return refusal is None
     if refusal is not None:
         app.show_notice(
             f"n{app.payments.node:02d} refused it. "
@@ -121,6 +123,7 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> None:
         )
     elif app.payments.session.is_lesson:
         start_worker(app, partial(_watch_spread, app, signed))
+    return refusal is None
 
 
 async def _watch_spread(app: WalletProgram, signed: SignedTransaction) -> None:
@@ -155,7 +158,10 @@ async def replace_payment(app: WalletProgram, payment: Payment | None, is_cancel
         raise ChainroomError(obstacle)
     draft = app.payments.prepare_replacement(payment.id, is_cancel=is_cancel)
     title = "Cancel by replacing" if is_cancel else "Speed up by replacing"
-    if is_cancel:  # the review itself shows only the replacement
+    count = len(payment.action.get_payments())
+    if is_cancel and count > 1:
+        title = f"{title}: {count} payments"
+    elif is_cancel:
         other = describe_other(payment, get_holders(app, app.payments.world))
         title = f"{title}: {format_change(payment, app.ledger, 4)} {clean(other, 24)}"
     session = app.payments.session
@@ -202,7 +208,6 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
     lead = "Enter one payment per line: recipient, amount, memo. Either all are paid, or none."
     while True:  # back in the review leads to the list
         names = FormButton("Choose a name", pick, "f3")
-        unfinished = app.unfinished
         dialog = TextDialog(
             title="Pay several at once", lead=lead, text=form.several, button="Review", act=read, others=[names]
         )
@@ -213,7 +218,9 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         request, warnings = answer
         if warnings and not await app.push_screen_wait(_build_warning_dialog(warnings)):
             continue
-        if await pay(request) or app.unfinished != unfinished:  # a partially signed payment is in the menu
+        is_sent = await pay(request)
+        kept = (proposal.transaction for proposal in app.wallets.unsent.list_all(app.ledger))
+        if is_sent or any((other.authority, other.action) == (account.policy, request.action) for other in kept):
             form.several = ""
             return
 
@@ -285,12 +292,39 @@ async def list_scheduled(app: WalletProgram) -> None:
 
 async def open_proposal(app: WalletProgram) -> None:
     """Open a partially signed payment and continue collecting signatures."""
-    if (proposal := await _ask_proposal(app)) is not None:
+    kept = app.wallets.unsent.list_all(app.ledger)
+    if len(kept) > 1:
+        proposal = await _choose_proposal(app, kept)
+    else:
+        proposal = await _ask_proposal(app, text=format_proposal(kept[0]) if kept else "")
+    if proposal is not None:
         await collect_signatures(app, proposal)
 
 
+async def _choose_proposal(app: WalletProgram, kept: Sequence[MultisigProposal]) -> MultisigProposal | None:
+    """Ask which of the unsent payments to open, or for another one."""
+    holders = get_holders(app, app.payments.world)
+    choices = []
+    for index, proposal in enumerate(kept):
+        action = proposal.transaction.action
+        if payments := action.get_payments():
+            names = ", ".join(holders.describe(payment.recipient) for payment in payments)
+            title = f"{format_coins(action.amount, app.ledger)} to {names}"
+        else:
+            phrase = describe_action(action, holders)
+            title = f"{phrase.verb} {phrase.object}"
+        sender = holders.describe(proposal.policy.address)
+        note = f"from {sender}, {len(proposal.signatures)} of {proposal.policy.threshold} signatures"
+        choices.append(Choice(str(index), title, note))
+    choices.append(Choice("other", "Open another one", "from a text or a file"))
+    chosen = await app.push_screen_wait(ChoiceDialog("Partially signed payments", choices))
+    if chosen == "other":
+        return await _ask_proposal(app)
+    return None if chosen is None else kept[int(chosen)]
+
+
 async def _ask_proposal(
-    app: WalletProgram, known: MultisigProposal | None = None, *, is_file: bool = False
+    app: WalletProgram, known: MultisigProposal | None = None, *, text: str = "", is_file: bool = False
 ) -> MultisigProposal | None:
     """Ask for a partially signed payment as text or file, and merge its signatures into ``known``."""
 
@@ -302,7 +336,6 @@ async def _ask_proposal(
     result = None
     if not is_file:
         lead = f"Paste the full text, from {{ to }}. To open a file instead, leave this empty and press {SUBMIT_KEY}."
-        text = "" if known is not None else app.unfinished
         dialog = TextDialog(
             title=title, lead=lead, text=text, button="Open", act=lambda text: read(text) if text.strip() else "file"
         )
@@ -325,23 +358,30 @@ async def _ask_proposal(
 
 async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, problem: str = "") -> bool:
     """Collect signatures until the payment is submitted or the user goes back. Return whether it was submitted."""
+    unsent = app.wallets.unsent
     while True:
+        proposal = unsent.complete(proposal)
+        if proposal.signatures:  # at once, since the terminal may be closed while the dialog is open
+            _keep(app, proposal)
         can_sign = bool(app.wallets.get_missing_signers(proposal))
         dialog = ProposalDialog(app, proposal, _name_signers(app, proposal.policy), can_sign, problem)
         choice = await app.push_screen_wait(dialog)
         problem = ""
         try:
             if choice is None:
-                if proposal.missing_count < proposal.policy.threshold:
-                    app.unfinished = format_proposal(proposal)
+                if proposal.signatures:
                     app.show_notice(
                         f"This payment is not sent yet. To continue, press {name_entry('Partially signed payment')}."
                     )
                 return False
             if choice == "send":
-                submit(app, finish(proposal))
-                app.unfinished = ""
+                if submit(app, finish(proposal)):  # a refused one may be accepted later
+                    app.attempt(partial(unsent.remove, proposal))
                 return True
+            if choice == "delete":
+                unsent.remove(proposal)
+                app.show_notice("The partially signed payment is deleted.")
+                return False
             if choice == "sign" and await unlock(app, "Unlock the wallet to sign."):
                 proposal = app.wallets.sign_proposal(proposal)
             elif choice in ("more", "file"):
@@ -350,95 +390,13 @@ async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, pro
             problem = f"✖ {error}"
 
 
+def _keep(app: WalletProgram, proposal: MultisigProposal) -> None:
+    try:
+        app.wallets.unsent.keep(proposal)
+    except StorageError as error:
+        app.show_notice(f"This payment is only remembered until you quit: {error}", "warning")
+
+
 def _name_signers(app: WalletProgram, policy: Policy) -> list[str]:
     names = {account.public_key: f"{clean(account.label, 30)} (this wallet)" for account in app.wallets.get_all()}
     return [f"{key.hex()[:16]}…  {names.get(key, 'another signer')}" for key in policy.public_keys]
-
-
-# The dialog for partially signed payments -----------------------------------------------------------------------------
-
-
-class ProposalDialog(Dialog):
-    """Returns ``sign``, ``more``, ``file`` or ``send``; None if dismissed."""
-
-    SIGN_KEY = "s"
-
-    def __init__(
-        self, app: WalletProgram, proposal: MultisigProposal, names: Sequence[str], can_sign: bool, problem: str = ""
-    ) -> None:
-        self.proposal = proposal
-        self._names = tuple(names)
-        self._can_sign = can_sign
-        if not proposal.missing_count:
-            next_step = "send"
-        elif can_sign:
-            next_step = "sign"
-        else:
-            next_step = "copy"
-        actions = (
-            ("Sign", self._sign, self.SIGN_KEY, "sign"),
-            ("Copy", self._copy, "y", "copy"),
-            ("File", self._write, "w", "write"),
-            ("Paste", lambda _: "more", "p", "more"),
-            ("Read", lambda _: "file", "f", "file"),
-        )
-        buttons = [
-            FormButton(title, act, key, id=name, classes="entry" if name == next_step else "")
-            for title, act, key, name in actions
-        ]
-        said = Static(problem or self._describe_next(), classes="lead wrong" if problem else "lead good", markup=False)
-        rows = [self._build_sender(app), *build_review(app, proposal.transaction), *self._build_signers()]
-        cells = min(84, app.size.width)
-        preview = app.contract_lookup.preview(proposal.policy.address, proposal.transaction)
-        fields = [Lines([*build_preview_lines(preview, cells), *build_lines(rows, cells)])]
-        super().__init__(
-            Form(
-                title="Partially signed payment",
-                lead="",
-                fields=fields,
-                button="Send",
-                act=self._send,
-                others=buttons,
-                width=84,
-                last=[said],
-            )
-        )
-
-    def _sign(self, _: Values) -> str:
-        if not self._can_sign:
-            raise Refused("This wallet has no more keys that can sign.")
-        return "sign"
-
-    def _send(self, _: Values) -> str:
-        if self.proposal.missing_count:
-            raise Refused(self._describe_next())
-        return "send"
-
-    def _copy(self, _: Values) -> None:
-        copy_text(self.app, format_proposal(self.proposal), "the partially signed payment")
-
-    def _write(self, _: Values) -> None:
-        name = f"payment-{self.proposal.transaction.nonce}-{len(self.proposal.signatures)}-signed.json"
-        self.app.push_screen(build_save_dialog(name, format_proposal(self.proposal)))
-
-    def _build_sender(self, app: WalletProgram) -> Row:
-        account = app.wallets.get_account(self.proposal.policy.address)
-        label = f"{clean(account.label, 30)}  " if account else ""
-        return "from", [(label, "strong"), (write_address(self.proposal.policy.address, app.ledger), "muted")]
-
-    def _build_signers(self) -> Iterator[Row]:
-        policy = self.proposal.policy
-        yield "needs", [(f"{policy.threshold} of {len(policy.public_keys)} signatures", "text")]
-        for key, name in zip(policy.public_keys, self._names, strict=True):
-            has_signed = key in self.proposal.signed_keys
-            mark: Span = ("✔ signed   ", "good") if has_signed else ("○ missing  ", "muted")
-            yield "", [mark, (name, "text")]
-
-    def _describe_next(self) -> str:
-        missing = self.proposal.missing_count
-        if not missing:
-            return "It has enough signatures. Send it."
-        who = "One signature is" if missing == 1 else f"{missing} signatures are"
-        if self._can_sign:
-            return f"{who} missing. Press {self.SIGN_KEY} to sign with this wallet's keys."
-        return f"{who} missing. Copy (y) or save (w) it for the next signer, then paste (p) or read (f) the result."

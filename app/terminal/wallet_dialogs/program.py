@@ -5,12 +5,9 @@ Storage and the engine are imported on first use, so that they don't delay the f
 
 from abc import abstractmethod
 from collections.abc import Sequence
-from contextlib import suppress
 from functools import cached_property
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING, Protocol
 
-from app.base.storage.atomic import read_whole, write_whole
-from app.base.storage.errors import StorageError
 from app.base.storage.paths import get_home
 from app.terminal.shell.program import Program
 
@@ -24,10 +21,6 @@ if TYPE_CHECKING:
     from chain.ledger.actions import Call, Create
     from chain.ledger.transaction import Transaction
     from chain.units import Address
-
-
-UNFINISHED_FILE: Final = "partially-signed.json"
-MAX_BYTES: Final = 1024 * 1024
 
 
 class ContractLookup(Protocol):
@@ -47,7 +40,6 @@ class WalletProgram(Program):
     """Adds the user's wallet and payments."""
 
     _payments: "Payments | None" = None
-    _unfinished: str | None = None
 
     @property
     @abstractmethod
@@ -104,23 +96,6 @@ class WalletProgram(Program):
             return (author.address,)
         accounts = (self.lesson_account,) if self.lesson_account else self.wallets.get_all()
         return tuple(account.address for account in accounts if not account.is_watch_only)
-
-    @property
-    def unfinished(self) -> str:
-        """The latest partially signed payment that the user left, as text. It is stored beside the wallets."""
-        if self._unfinished is None:
-            self._unfinished = ""
-            with suppress(StorageError, UnicodeDecodeError):
-                self._unfinished = read_whole(get_home() / UNFINISHED_FILE, MAX_BYTES).decode()
-        return self._unfinished
-
-    @unfinished.setter
-    def unfinished(self, text: str) -> None:
-        self._unfinished = text
-        try:
-            write_whole(get_home() / UNFINISHED_FILE, text.encode())
-        except StorageError as error:
-            self.show_notice(f"This payment is only remembered until you quit: {error}", "warning")
 
     @abstractmethod
     def get_view(self, name: str = "") -> "View | None":

@@ -2,9 +2,11 @@
 
 Each field shows whether its word is in the list. For an unknown word, the dialog gives its position and similar words,
 which a digit selects (words have no digits). If all words are known, the checksum is verified.
+The form grows when more words are entered than it has fields.
 """
 
 from collections.abc import Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Final
 
@@ -16,15 +18,18 @@ from textual.widgets import Input, Label, Select, Static
 
 from app.base.background import run_beside
 from app.base.storage.accounts import WalletAccount
+from app.base.storage.wallet_files import WalletSummary
 from app.base.text import clean
-from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
+from app.run.advice import explain_mistake
+from app.terminal.shell.forms import Act, Dialog, Field, Form, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.wallet_dialogs.steps import WordSuggester, build_password_form, find_completions, unify
+from app.terminal.wallet_dialogs.steps import DEFAULT_LABEL, WordSuggester, build_password_form, find_completions, unify
 from app.terminal.widgets.filtering_list import DropDown
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.views.wallet.paper_backup import NOT_RESTORED, names_passphrase
 from app.views.wallet.wallet import Wallets
+from chain.errors import ChainroomError
 from chain.wallet.derivation import DEFAULT_PRESET, PRESETS, get_path
 from chain.wallet.mnemonic import (
     LANGUAGES,
@@ -40,6 +45,7 @@ from chain.wallet.secret import Secret
 
 MAX_WORDS: Final = max(WORD_COUNTS)
 MAX_SUGGESTED: Final = 5
+CHECK_BUTTON: Final = "check-words"
 
 
 class WordInput(PlainInput):
@@ -79,6 +85,8 @@ class PhraseFields(Vertical):
         self.note = ""
         """Hint for a pasted backup that mentions a passphrase."""
         self._nearest: tuple[str, ...] = ()
+        self._enter_separates = False
+        """Whether the user presses enter between words, so that it need not mean the end of the phrase."""
         self.words = [
             WordInput(
                 take_paste=partial(self._take_paste, index),
@@ -209,10 +217,51 @@ class PhraseFields(Vertical):
         event.stop()
         self._complete(event.input)
         words = self.words[: self.count]
-        if event.input is words[-1] or all(word.value.strip() for word in words):
+        if event.input is words[-1] and self.count < MAX_WORDS:
+            self._finish_or_wait()
+        elif event.input is words[-1] or all(word.value.strip() for word in words):
             self.query_ancestor(Form).main.press()
         else:
+            self._enter_separates = True
             self.action_next_word()
+
+    def _finish_or_wait(self) -> None:
+        """Go on if the phrase is evidently complete. Otherwise wait on the button, where more words can be typed."""
+        form = self.query_ancestor(Form)
+        self.screen.set_focus(form.main)
+        try:
+            self.check()
+        except ChainroomError as error:
+            form.show_message(f"✖ {explain_mistake(error)}")
+            return
+        if self._enter_separates:  # the beginning of a longer phrase can have a valid checksum, too
+            form.show_message(
+                f"Press enter again if that was the last word, or type word {self.count + 1}.", is_good=True
+            )
+        else:
+            form.main.press()
+
+    def append(self, words: Sequence[str]) -> None:
+        """Enter words after the last one that is filled in, and put the cursor at their end."""
+        start = max((number for number, word in enumerate(self.words[: self.count], 1) if word.value), default=0)
+        if start + len(words) > MAX_WORDS:
+            self.query_ancestor(Form).show_message(f"✖ A recovery phrase has at most {MAX_WORDS} words.")
+        elif words:
+            self._fill(start, words)
+            last = self.words[start + len(words) - 1]
+            last.cursor_position = len(last.value)
+            self.screen.set_focus(last)
+
+    def _fill(self, start: int, words: Sequence[str]) -> None:
+        """Put words into consecutive fields, and show more fields if they need them."""
+        needed = min(MAX_WORDS, start + len(words))
+        if needed > self.count:
+            for hidden in self.words[self.count :]:
+                hidden.value = ""
+            self.query_one("#count", Select).value = min(count for count in WORD_COUNTS if count >= needed)
+            self.on_chosen()  # now, since a hidden field can't take the next key
+        for field, word in zip(self.words[start:], words, strict=False):
+            field.value = word
 
     def _take_paste(self, index: int, text: str) -> bool:
         """Distribute pasted words over the fields, and detect their number and language."""
@@ -227,8 +276,7 @@ class PhraseFields(Vertical):
             except (UnknownWord, WrongChecksum) as error:
                 self.language = error.language
             self.query_one("#language", Select).value = self.language
-        for field, word in zip(self.words[index : self.count], words, strict=False):
-            field.value = word
+        self._fill(index, words)
         self.query_ancestor(Form).main.focus()
         return True
 
@@ -243,7 +291,29 @@ class PhraseFields(Vertical):
         except UnknownWord as error:
             problem = self._describe_unknown(error.position, error.word)
             raise Refused(problem, f"word-{error.position - 1}") from None
+        except WrongChecksum as error:  # more words may follow, and must not replace the first ones
+            raise Refused(explain_mistake(error), CHECK_BUTTON) from None
         return Secret(" ".join(words))
+
+
+class PhraseForm(Form):
+    """The step with the words. Whatever is typed or pasted on its button continues the phrase."""
+
+    def __init__(self, lead: str, words: PhraseFields, act: Act) -> None:
+        super().__init__("Restore a wallet", lead, [words], button="Check the words", act=act, width=84)
+        self._words = words
+        self.main.id = CHECK_BUTTON
+        self.main.add_class("entry", "typed")
+
+    def on_key(self, event: events.Key) -> None:
+        if event.is_printable and self.screen.focused is self.main:
+            event.stop()
+            if event.character and event.character.isalpha():
+                self._words.append([event.character])
+
+    def on_paste(self, event: events.Paste) -> None:
+        event.stop()
+        self._words.append(split_words(event.text))
 
 
 class RestoreWallet(Dialog):
@@ -253,7 +323,8 @@ class RestoreWallet(Dialog):
     found: Sequence[WalletAccount] = ()
     """The other accounts of the phrase that have been used in the open run."""
 
-    def __init__(self, wallets: Wallets) -> None:
+    def __init__(self, wallets: Wallets, forgotten: WalletSummary | None = None) -> None:
+        """If the phrase is that of the ``forgotten`` wallet, the new one gets its accounts and their names."""
         words = PhraseFields()
 
         def ask_password(_: Values) -> Form:
@@ -266,9 +337,12 @@ class RestoreWallet(Dialog):
             ]
             lead = f"The phrase is valid. Now set a password to encrypt the file on this computer.{words.note}"
             lead += " Leave the last two lines as they are, unless the phrase is from another wallet program."
-            return build_password_form(
+            form = build_password_form(
                 title="Restore a wallet", lead=lead, button="Restore", save=partial(save, phrase), fields=fields
             )
+            password = next(field for field in form.fields if isinstance(field, Field) and field.name == "password")
+            self.watch(password.control, "value", lambda typed: self._take_back(words, typed), init=False)
+            return form
 
         async def save(phrase: Secret[str], values: Values) -> object:
             passphrase = values.get("passphrase", NO_PASSPHRASE)
@@ -276,6 +350,10 @@ class RestoreWallet(Dialog):
             password = values["password"]
             label = values["label"]
             account = await run_beside(wallets.create, phrase, password, passphrase, label, preset)
+            if forgotten is not None and forgotten.first_address == account.address:
+                wallets.copy_accounts(forgotten)
+                if label not in (DEFAULT_LABEL, *(copied.label for copied in forgotten.accounts)):
+                    wallets.rename_account(wallets.get_all()[0], label)
             if self.app.session is not None:
                 self.found = wallets.add_used(preset, self.app.world)
             return account
@@ -285,16 +363,19 @@ class RestoreWallet(Dialog):
         lead += f" {NOT_RESTORED}"
         if wallets.exists:
             lead += " Your existing wallets stay unchanged."
-        super().__init__(
-            Form(
-                title="Restore a wallet",
-                lead=lead,
-                fields=[words],
-                button="Check the words",
-                act=ask_password,
-                width=84,
-            )
-        )
+        super().__init__(PhraseForm(lead, words, ask_password))
+
+    def _take_back(self, words: PhraseFields, typed: str) -> None:
+        """Return to the words if what is typed as the password is the second line of a longer phrase."""
+        rest = typed.split()
+        if words.count + len(rest) != MAX_WORDS or not rest or len(self.forms) == 1:
+            return
+        if not typed.endswith(" ") and unify(rest[-1]) not in find_completions(rest[-1], words.language):
+            return  # four letters already make the phrase valid, but more are on their way
+        with suppress(ChainroomError):
+            check_phrase(f"{words.check().reveal()} {typed}", words.language)
+            self.action_back()
+            self.app.call_later(words.append, rest)  # after the form has focused its first field
 
 
 def _check_path(values: Values) -> None:

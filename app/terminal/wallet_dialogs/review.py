@@ -3,6 +3,7 @@
 Contract calls are decoded from the bytes to be signed, not from the input.
 """
 
+from collections.abc import Sequence
 from typing import Final
 
 from rich.cells import cell_len
@@ -12,7 +13,7 @@ from rich.text import Text
 from app.base.formatting import format_coins, format_count, group_address
 from app.base.models import Tone
 from app.base.text import clean
-from app.run.address_holders import has_ethereum_addresses
+from app.run.address_holders import Holders, has_ethereum_addresses
 from app.run.blocks.movements import read_transfer
 from app.run.payments.action_words import describe_action
 from app.run.payments.signing_warnings import Preview
@@ -20,7 +21,7 @@ from app.run.payments.tokens import Token
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.widgets import Line, Span
-from chain.ledger.actions import Call, Create
+from chain.ledger.actions import Call, Create, Transfer
 from chain.ledger.multisig import get_address
 from chain.ledger.transaction import Transaction
 from chain.units import Address
@@ -78,11 +79,20 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
     if not payments:
         fee.append((f"  {format_count(transaction.gas_limit)} gas", "muted"))
     return [
+        *_build_cancelled(app.payments.list_cancelled(transaction), holders),
         *rows,
         (amount_label, [(amount, "strong"), ("  in total" if is_many else "", "muted")]),
         ("fee", fee),
         ("nonce", [(str(transaction.nonce), "text"), ("  numbers your payments in order", "muted")]),
     ]
+
+
+def _build_cancelled(payments: Sequence[Transfer], holders: Holders) -> list[Row]:
+    rows: list[Row] = []
+    for payment in payments:
+        text = f"{format_coins(payment.amount, holders.ledger)} to {holders.describe(payment.recipient)}"
+        rows += _build_row("" if rows else "cancels", text, "warning")
+    return rows
 
 
 def _find_held_token(app: WalletProgram, transaction: Transaction) -> Token | None:

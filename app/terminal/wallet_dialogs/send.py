@@ -193,7 +193,10 @@ class SendForm(Vertical):
         before = self.find(self.to_field.value)
         self.recipients = recipients
         now = self.find(self.to_field.value)
-        if before is not None and now is not None and now.address != before.address:
+        if before is None:
+            return
+        is_renamed = now is None and bool(before.wallet)
+        if is_renamed or (now is not None and now.address != before.address):
             self.to_field.value = self.write_recipient(before)
 
     def write_recipient(self, recipient: Recipient) -> str:
@@ -472,8 +475,10 @@ class SendForm(Vertical):
         text = fold_name(typed)
         if not text or self.find(typed) is not None or self._is_sender(text):
             return None
-        names = [recipient.name for recipient in self.recipients if fold_name(recipient.name).startswith(text)]
-        names = [name for name in names if not name.endswith(")")]  # nobody means "Ana (simulated)"
+        begun = [recipient for recipient in self.recipients if fold_name(recipient.name).startswith(text)]
+        begun = [recipient for recipient in begun if not recipient.wallet] or begun  # other wallets come last
+        # nobody means "Ana (simulated)"
+        names = [recipient.name for recipient in begun if recipient.wallet or not recipient.name.endswith(")")]
         names = [name for name in names if fold_name(name) == text] or names
         return names[0] if len(names) == 1 else None
 

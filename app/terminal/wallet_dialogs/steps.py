@@ -22,6 +22,7 @@ from chain.wallet.mnemonic import complete_word
 from chain.wallet.secret import Secret
 
 REVEAL_KEY: Final = "r"
+DEFAULT_LABEL: Final = "Main"
 MASK: Final = "•••••••"
 PASSPHRASE: Final = (
     "▲ A passphrase is an optional extra word that you make up. Without it, the other words can't open this wallet. "
@@ -153,7 +154,7 @@ def build_password_form(
     own = (
         Field("password", "password", is_secret=True, check=lambda values: check_password(values["password"])),
         Field("again", "repeat it", is_secret=True, check=check_again),
-        Field("label", "account name", "Main", max_length=40, check=lambda values: check_label(values["label"])),
+        Field("label", "account name", DEFAULT_LABEL, max_length=40, check=lambda values: check_label(values["label"])),
     )
     form = Form(
         title=title,

@@ -38,6 +38,7 @@ from chain.wallet.address import encode_ethereum_address
 
 KIND_WORDS: Final[dict[HolderKind, str]] = {
     "own account": "one of your accounts",
+    "other wallet": "an account in another of your wallets",
     "address book": "in your address book",
     "watched": "a watch-only address; your wallet has no key for it",
     "participant": "a participant of this class",

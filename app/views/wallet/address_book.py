@@ -55,9 +55,12 @@ class AddressBook:
         )
         self.contacts = tuple(sorted(contacts, key=lambda contact: contact.label.lower()))
 
-    def add(self, label: str, address: str, replaced: Collection[Contact] = ()) -> Contact:
+    def add(
+        self, label: str, address: str, replaced: Collection[Contact] = (), *, ignores_case: bool = False
+    ) -> Contact:
         """Add a contact, in place of those that the user has edited or agreed to replace.
 
+        With ``ignores_case``, a new name is also taken if another one differs only in its capitals.
         Raises NameTaken, InvalidAddress, InvalidInput, StorageError, and ChainroomError if one of those has changed.
         """
         contact = Contact(address=decode_address(address), label=check_label(label))
@@ -67,6 +70,10 @@ class AddressBook:
             for other in contacts:
                 if other.label == contact.label and other != contact:
                     raise NameTaken(other)
+            if ignores_case and all(old.label != contact.label for old in (*replaced, *contacts)):
+                for other in contacts:
+                    if other.label.casefold() == contact.label.casefold():
+                        raise NameTaken(other)
             if len(contacts) >= MAX_CONTACTS:
                 raise InvalidInput("address book", f"{len(contacts)} names", f"at most {MAX_CONTACTS}")
             contacts.append(contact)

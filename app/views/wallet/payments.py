@@ -38,6 +38,7 @@ from chain.contracts.gas_estimate import estimate_gas
 from chain.errors import ChainroomError, InvalidInput, InvalidTransaction
 from chain.ledger.actions import Action, Batch, Call, Transfer
 from chain.ledger.fees import compute_intrinsic_gas, compute_replacement_fee
+from chain.ledger.multisig import get_address
 from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction, Transaction, check_form, encode_transaction
 from chain.ledger.transaction_validation import check_balance, check_fee_cap, check_nonce_unused, check_unlocked
@@ -272,6 +273,17 @@ class Payments:
         draft = self._draft(account, action, choice, nonce=old.nonce, committed=0)
         return draft._replace(is_replacement=True, deducted=deducted)
 
+    def list_cancelled(self, transaction: Transaction) -> Sequence[Transfer]:
+        """Return the pending payments that a transaction would cancel; none unless it is a cancellation."""
+        if not _is_cancellation(transaction):
+            return ()
+        for payment in self.compute_account(get_address(transaction.authority)).payments:
+            old = payment.view.signed.transaction
+            is_replaced = payment.is_outgoing and payment.view.is_waiting and old.nonce == transaction.nonce
+            if is_replaced and not _is_cancellation(old):
+                return old.action.get_payments()
+        return ()
+
     def _compute_available(self, address: Address, nonce: int) -> int:
         """Return the coins that an account's pending transactions leave for the one with a nonce."""
         views = TransactionViews(self.world, self.session.cursor_us, self.node)
@@ -443,6 +455,13 @@ class Payments:
                 raise ChainroomError(f"You have no {token.unit}.")
             choice = self.price_token_transfer(account, held[token.address], entry.payments[0], choice)
         self.submit(self.sign(self.prepare(account, action, choice)))
+
+
+def _is_cancellation(transaction: Transaction) -> bool:
+    action = transaction.action
+    return (
+        isinstance(action, Transfer) and action.amount == 1 and action.recipient == get_address(transaction.authority)
+    )
 
 
 def _check_balance(transaction: Transaction, balance: int, ledger: LedgerParameters) -> None:

@@ -40,6 +40,7 @@ from app.views.wallet.address_book import CONTACTS_FILE, AddressBook, Contact
 from app.views.wallet.labels import LABELS_FILE, LabelBook
 from app.views.wallet.multisig_proposals import MultisigProposal, sign_proposal
 from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
+from app.views.wallet.unsent_proposals import UnsentProposals
 from app.views.wallet.used_accounts import add_used_accounts
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import Action
@@ -76,6 +77,7 @@ class Wallets:
         self.address_book = AddressBook(folder / CONTACTS_FILE, self._on_notice)
         self.labels = LabelBook(folder / LABELS_FILE, self._on_notice)
         self.schedule = Schedule(folder / SCHEDULE_FILE, self._on_notice)
+        self.unsent = UnsentProposals(folder)
         self._all: tuple[WalletAccount, ...] = ()
         self.summary: WalletSummary | None = None
         """The open wallet; None if there is none, or if the accounts are throwaway accounts."""
@@ -205,6 +207,17 @@ class Wallets:
         """Return the names of all known addresses. The user's accounts take precedence over the address book."""
         labels = {contact.address: contact.label for contact in self.contacts}
         return labels | {account.address: account.label for account in self.get_all()}
+
+    def list_accounts_elsewhere(self) -> list[tuple[WalletAccount, str]]:
+        """Return the visible accounts that only other wallets have, each with its wallet's name."""
+        own = {account.address for account in self.get_all() if not account.is_watch_only}
+        found = [
+            (account, self.name_wallet(wallet))
+            for wallet in self.others
+            for account in wallet.accounts
+            if not account.is_hidden and account.address not in own
+        ]
+        return sorted(found, key=lambda entry: entry[0].is_watch_only)  # a wallet with the key names it first
 
     def get_holders(self, world: World) -> Holders:
         """Return the names of a run's addresses, including the user's own labels."""
@@ -401,6 +414,21 @@ class Wallets:
         added = add_used_accounts(self.keystore, self._get_unlocked(), preset, world)
         self.reload()
         return added
+
+    def copy_accounts(self, source: WalletSummary) -> None:
+        """Give a new wallet the accounts and names of one with the same keys. Raises WalletLocked, StorageError."""
+        self.keystore.rename_account(self._all[0], source.accounts[0].label)
+        for account in source.accounts[1:]:
+            label = account.label
+            if account.policy is not None:
+                added = self.keystore.add_policy(account.policy, label)
+            elif account.path is not None:
+                added = self.keystore.add_account(self._get_unlocked(), label, account.path)
+            else:
+                added = self.keystore.add_watch_only(account.address_text, label)
+            if account.is_hidden:
+                self.keystore.hide_account(added, is_hidden=True)
+        self.reload()
 
     def add_watched(self, label: str, address: str) -> WalletAccount:
         """Add a watch-only account. Raises InvalidAddress, InvalidInput, ExistingFile, StorageError."""

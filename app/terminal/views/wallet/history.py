@@ -62,7 +62,7 @@ class PaymentHistory(PaymentRows):
         """List the payments that the search finds. ``width`` is that of the view."""
         labels = self.app.wallets.labels
         is_narrow = width < 98
-        names = holders.labels, holders.participants, labels.records
+        names = holders.labels, holders.elsewhere, holders.participants, labels.records
         row_keys = [compute_row_key(payment) for payment in payments]
         key = (row_keys, empty, width, self.words, names)
         if key == self._built_from:

@@ -332,7 +332,7 @@ class WalletView(Panels, View):
         has_lists = self.active or not self._is_folded
         self.query_one("#wallet-upper").styles.height = max(rows, LIST_ROWS) if has_lists else rows
         self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, holdings))
-        names = holders.labels, holders.participants, self.app.wallets.contacts
+        names = holders.labels, self.app.wallets.others, holders.participants, self.app.wallets.contacts
         if self.is_new("known", (names, self.app.wallets.accounts, account)):
             self.form.offer(list_recipients(self.app, holders, account))
         self.form.show(account, view.balance, holdings, self._fees, hindrance)
@@ -371,7 +371,7 @@ class WalletView(Panels, View):
             edited = contacts[self.contacts.cursor]
             address = edited.address
         elif self.history.has_focus and payment is not None and payment.other is not None and not is_new:
-            is_known = get_holders(self.app, self.app.payments.world).get(payment.other) is not None
+            is_known = self.app.wallets.get_holders(self.app.payments.world).get(payment.other) is not None
             address = None if is_known else payment.other
         written = write_address(address, self.app.ledger) if address is not None else ""
         self.app.push_screen(ContactDialog(self.app.wallets.address_book, edited, written))

@@ -45,7 +45,7 @@ from app.terminal.wallet_dialogs.dialogs import (
     UnlockDialog,
 )
 from app.terminal.wallet_dialogs.manage import PartingDialog, RevealDialog
-from app.terminal.wallet_dialogs.pay import ProposalDialog
+from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
 from app.views.wallet.address_book import Contact
 from app.views.wallet.multisig_proposals import build_proposal

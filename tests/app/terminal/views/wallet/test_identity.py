@@ -9,7 +9,7 @@ from chain.ledger.actions import Transfer
 from chain.units import COIN
 from chain.wallet.address import decode_address
 from chain.wallet.secret import Secret
-from tests.app.terminal.views.wallet.test_menu import OTHER_PHRASE, choose, fill
+from tests.app.terminal.views.wallet.test_menu import OTHER_PHRASE, choose, fill, write
 from tests.helpers.wallet_player import PASSWORD, play, play_with_coins
 
 FIRST = "cr1qh0c7q29twyxfhzg32fskp5jsv59e98nnd05ft5"
@@ -127,3 +127,54 @@ async def test_a_wallet_behind_a_throwaway_account_can_be_opened_but_not_deleted
         await player.press("enter")
         await player.click("Give it up")
         await player.see("Dues · locked")
+
+
+async def test_a_contact_that_differs_only_in_capitals_asks_first(home):
+    async with play_with_coins(home) as player:
+        player.app.wallets.address_book.add("Aunt Jo", FIRST)
+        await player.press("k")
+        await player.expect(ContactDialog)
+        await fill(player, "aunt jo", SECOND)
+        await player.click("Keep both")
+        await player.home_again()
+        assert [contact.label for contact in player.app.wallets.contacts] == ["Aunt Jo", "Aunt Jo (2)"]
+
+
+async def test_other_wallets_can_be_paid_and_change_no_name(home):
+    async with play_with_coins(home) as player:
+        baker = player.app.wallets.address_book.add("Baker", FIRST)
+        (home / "wallet-3.json").write_text("damaged")
+        club = create_club(home / "wallet-2.json")
+        keys = club.unlock(Secret(PASSWORD))
+        for label in "baker", "Bak", "Bakery", "Maya":
+            club.add_account(keys, label)
+        club.hide_account(club.add_account(keys, "Hidden"), is_hidden=True)
+        form = player.wallet.form
+        await player.advance(1)
+        names = [recipient.name for recipient in form.recipients if recipient.wallet]
+        assert names == ["Dues", "baker (Club)", "Bak (Club)", "Bakery", "Maya (Club)"]
+        for typed in "baker", "Bak":
+            await player.press("s", *typed, "tab", "3")
+            assert form.read()[0].payment.recipient == baker.address
+            await player.press("escape")
+        await player.press("s", "down", *"Club")
+        await player.see("Dues", "other wallet")
+        await player.press("escape", "escape")
+        await player.pay("Dues", "3")
+        await player.see("Dues (Club)  other wallet")
+        await player.sign()
+        await player.see("→ Dues (Club)")
+        assert player.payments[0].other == club.get_public()[1][0].address
+
+
+async def test_cancelling_a_list_shows_all_its_payments(home):
+    async with play_with_coins(home) as player:
+        player.app.wallets.address_book.add("Baker", FIRST)
+        player.app.wallets.address_book.add("Sam", SECOND)
+        await player.advance(1)
+        await player.press("plus")
+        await write(player, "Baker, 4\nSam, 9")
+        await player.click("Sign and send")
+        await player.see("→ Sam")
+        await player.press("x")
+        await player.see("Cancel by replacing: 2 payments", "cancels    4 CR to Baker", "9 CR to Sam")

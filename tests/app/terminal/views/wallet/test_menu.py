@@ -13,7 +13,6 @@ from textual.widgets import Button, Input, TextArea
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
-from app.terminal.application import ChainroomApp
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog
 from app.terminal.shell.forms import Dialog
 from app.terminal.shell.menu import MenuScreen
@@ -22,7 +21,7 @@ from app.terminal.views.wallet.menu import MENU
 from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog, UnlockDialog
 from app.terminal.wallet_dialogs.manage import RevealDialog
-from app.terminal.wallet_dialogs.pay import ProposalDialog
+from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
 from app.terminal.wallet_dialogs.steps import WordGrid
 from app.views.wallet.scheduled_payments import Scheduled
@@ -623,7 +622,9 @@ async def test_two_wallets_pay_from_a_multisig_account(home: Path, size: tuple[i
         await player.expect(ProposalDialog)
         await player.press("escape")
         await player.home_again()
-        assert ChainroomApp().unfinished == (home / "half.json").read_text(), "the next start still knows it"
+        assert (home / "partially-signed.json").read_text() == (home / "half.json").read_text(), (
+            "the next start still knows it"
+        )
         wallets.switch(wallets.list_wallets()[1])
         wallets.unlock(Secret(PASSWORD))
         await choose(player, "open_proposal")

@@ -1,14 +1,17 @@
 """Restoring a wallet from its recovery phrase, typed word by word, typed very fast, or pasted."""
 
+from contextlib import suppress
 from pathlib import Path
+from random import Random
 
 import pytest
 from textual import events
 from textual.widgets import Input
 
 from app.terminal.wallet_dialogs.restore import PhraseFields, RestoreWallet
+from chain.errors import ChainroomError
 from chain.wallet.derivation import derive_key, get_path
-from chain.wallet.mnemonic import check_phrase, to_seed
+from chain.wallet.mnemonic import build_phrase, check_phrase, to_seed
 from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
 
@@ -136,3 +139,77 @@ async def test_restoring_finds_the_accounts_that_were_used(home: Path) -> None:
         assert any("Found 1 more used account in this run: Account 3." in notice for notice in player.app.notices)
         await player.press("right_square_bracket")
         await player.see("Account 3", "← faucet")
+
+
+def build_long_phrase(count: int, *, has_valid_beginning: bool) -> list[str]:
+    """Return a phrase whose first 12 words are, or are not, a phrase of their own."""
+    random = Random(1)
+    while True:
+        words = build_phrase(random.randbytes(count * 4 // 3), "english").reveal().split()
+        is_valid = False
+        with suppress(ChainroomError):
+            is_valid = bool(check_phrase(" ".join(words[:12]), "english"))
+        if is_valid == has_valid_beginning:
+            return words
+
+
+def type_quickly(player: Player, text: str) -> None:
+    names = {" ": "space", "\t": "tab", "\r": "enter"}
+    for letter in text:
+        player.app.post_message(events.Key(names.get(letter, letter), letter))
+
+
+@pytest.mark.parametrize(
+    ("count", "separator", "after_twelve", "has_valid_beginning"),
+    [
+        (24, " ", " ", True),
+        (24, "\t", "\t", True),
+        (24, "\r", "\r", True),
+        (24, " ", "\r", True),
+        (24, " ", " \r", False),
+        (18, "\r", "\r", False),
+    ],
+)
+async def test_the_form_grows_with_a_longer_phrase(home, count, separator, after_twelve, has_valid_beginning):
+    phrase = build_long_phrase(count, has_valid_beginning=has_valid_beginning)
+    async with play(home, (80, 24), scenario="quiet") as player:
+        dialog, words = await start(player)
+        type_quickly(player, separator.join(phrase[:12]) + after_twelve + separator.join(phrase[12:]))
+        await player.until(lambda: [word.value for word in words[:count]] == phrase)
+        assert dialog.focused is words[count - 1]
+        await player.see(f"{count} words", phrase[-1])
+        await player.press("enter")
+        if count < 24:
+            await player.see("Press enter again")
+            await player.press("enter")
+        await finish(player)
+        expected = derive_key(to_seed(check_phrase(" ".join(phrase))), get_path(0))
+        assert player.app.wallets.account.address == expected.address
+
+
+async def test_a_phrase_can_be_pasted_in_halves_and_further_words_go_nowhere(home):
+    phrase = build_long_phrase(24, has_valid_beginning=True)
+    async with play(home, (80, 24), scenario="quiet") as player:
+        _, words = await start(player)
+        for half in phrase[:12], phrase[12:]:
+            player.app.post_message(events.Paste(" ".join(half)))
+        type_quickly(player, " quiz menu")
+        await player.see("at most 24 words")
+        assert [word.value for word in words] == phrase
+
+
+async def test_a_forgotten_password_costs_no_account_and_no_name(home):
+    async with play_with_coins(home) as player:
+        wallets = player.app.wallets
+        wallets.add_account("Main")
+        wallets.hide_account(wallets.add_account("Tools", "ethereum"), is_hidden=True)
+        wallets.add_watched("Bakery", "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")
+        wallets.add_policy(wallets.build_policy(2, ["Maya", "Main"]), "Both")
+        before = wallets.get_all()
+        await player.press("l", "l")
+        await player.click("Forgot it?")
+        await player.expect(RestoreWallet)
+        type_quickly(player, PHRASE + "\r")
+        await finish(player)
+        assert wallets.name == "Wallet 2"
+        assert wallets.get_all() == before
