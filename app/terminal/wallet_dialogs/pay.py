@@ -266,6 +266,7 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
     ):
         app.show_notice(f"Scheduled. Press {name_entry('Scheduled payments', 'f10')} to see them all.")
         form.fill()
+        form.screen.query_one("#wallet-history").focus()  # in a field, keys such as f would be typed
 
 
 async def list_scheduled(app: WalletProgram) -> None:

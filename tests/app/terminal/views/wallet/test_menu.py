@@ -702,3 +702,15 @@ async def test_a_payment_link_is_pasted_and_shown(home: Path) -> None:
         await player.press("escape")
         await player.home_again()
         assert PHRASE not in player.text
+
+
+async def test_keys_work_again_after_paying_later(home: Path) -> None:
+    async with play_with_coins(home) as player:
+        await player.press("s")
+        player.wallet.form.fill("cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")
+        await player.press("tab", "5", "f10", *"Pay later", "enter")
+        await player.expect(Dialog)
+        await fill(player, "in 10m")
+        await player.home_again()
+        await player.press("f")
+        await player.until(lambda: len(player.payments) == 2, "more coins from the faucet")
