@@ -1,6 +1,7 @@
 """Shared by all commands: groups, options and sanitized output."""
 
 import contextlib
+import errno
 import importlib
 import json
 import os
@@ -17,6 +18,7 @@ from unicodedata import combining, east_asian_width
 import click
 
 from app.base.storage.atomic import STANDARD_STREAM
+from app.cli.streams import finish_streams
 
 if TYPE_CHECKING:
     from app.base.storage.saves import Saves
@@ -29,6 +31,7 @@ SEED_LIMIT = 2**63 - 1
 LEAST_ROOM = 20
 """Narrower columns are not wrapped."""
 _ERASE_LINE = "\r\x1b[K"
+_allows_closed_output = ContextVar("allows_closed_output", default=False)
 _has_bar = ContextVar("has_bar", default=False)
 _SPACES = "\u00a0\u2009\u202f"
 
@@ -108,15 +111,34 @@ def clean_text(text: str) -> str:
     return "".join(letter if letter.isprintable() or letter in _SPACES else " " for letter in text)
 
 
+@contextlib.contextmanager
+def allow_closed_output() -> Iterator[None]:
+    """Drop texts and notes once their terminal or pipe has closed, so that a server can still answer and save."""
+    token = _allows_closed_output.set(True)
+    try:
+        yield
+    finally:
+        _allows_closed_output.reset(token)
+
+
+def _print_line(line: str, *, err: bool) -> None:
+    try:
+        click.echo(line, err=err)
+    except OSError as error:
+        if not (_allows_closed_output.get() and error.errno in (errno.EIO, errno.EPIPE, errno.ENXIO)):
+            raise
+        finish_streams()
+
+
 def print_text(text: str, target: Path | None = None) -> None:
     """Print a result on standard output, or on standard error if ``target`` is standard output."""
-    click.echo(clean_text(text), err=str(target) == STANDARD_STREAM)
+    _print_line(clean_text(text), err=str(target) == STANDARD_STREAM)
 
 
 def note(text: str) -> None:
     """Print a notice on standard error. A progress bar makes way for it, and goes on below."""
     erasure = _ERASE_LINE if _has_bar.get() else ""
-    click.echo(f"{erasure}note: {clean_text(text)}", err=True)
+    _print_line(f"{erasure}note: {clean_text(text)}", err=True)
 
 
 def print_json(value: object) -> None:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 
 from app.base.storage.paths import get_home
-from app.cli.base import note, open_saves, print_text, saves_option, seed_option, show_progress
+from app.cli.base import allow_closed_output, note, open_saves, print_text, saves_option, seed_option, show_progress
 from app.cli.completion import offer
 from app.cli.root import cli, version_option
 from app.cli.scenario_options import scenario_options
@@ -188,7 +188,7 @@ def _build_console(port: int) -> "Console":
 
 
 async def _serve(server: "Server", service: "Service", listeners: list["socket"], flags: DevFlags, url: str) -> str:
-    """Serve until Ctrl+C or SIGTERM. Return why the run could not be saved, or an empty string."""
+    """Serve until a signal stops the server. Return why the run could not be saved, or an empty string."""
     from app.cli.serve import serve_until_signal
 
     await service.start()
@@ -326,8 +326,9 @@ def dev(
         own_names = _list_names(hosts)
         api = build_api(host, access, {*LOOPBACK, *own_names, *map(str.lower, names)}, is_dev=True, service=service)
         server = Server(api, is_dev=True)
-        problem = asyncio.run(_serve(server, service, listeners, flags, f"http://{own_names[0]}:{port}"))
-    _print_farewell(service, flags, problem)
+        with allow_closed_output():
+            problem = asyncio.run(_serve(server, service, listeners, flags, f"http://{own_names[0]}:{port}"))
+            _print_farewell(service, flags, problem)
 
 
 def _print_farewell(service: "Service", flags: DevFlags, problem: str) -> None:

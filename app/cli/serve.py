@@ -8,6 +8,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from ipaddress import ip_network
 from pathlib import Path
+from types import FrameType
 from typing import TYPE_CHECKING, NamedTuple
 
 import click
@@ -15,7 +16,7 @@ import click
 from app.base.formatting import plural
 from app.base.storage.errors import StorageError
 from app.base.storage.paths import get_home
-from app.cli.base import note, open_saves, print_text, saves_option, seed_option, show_progress
+from app.cli.base import allow_closed_output, note, open_saves, print_text, saves_option, seed_option, show_progress
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.cli.scenario_options import scenario_options
@@ -174,13 +175,26 @@ def _list_options(port: int) -> list[str]:
     return words + [option for option, key in (("--quiet", "is_quiet"), ("--log", "has_log")) if given[key]]
 
 
-async def serve_until_signal(
-    server: "Server", host: "SessionHost", listeners: list["socket"], on_stop: Callable[[], None] = lambda: None
-) -> str:
-    """Serve until Ctrl+C, Ctrl+Break or SIGTERM. Return why the run could not be saved, or an empty string."""
+def _stop_on_signals(server: "Server") -> None:
+    """Let Ctrl+C, Ctrl+Break, SIGTERM and closing the terminal stop the server. None of them interrupts the saving."""
+
+    def hang_up(number: int, frame: FrameType | None) -> None:
+        signal.signal(number, signal.SIG_IGN)  # both the system and the shell send it, even while Python is exiting
+        server.handle_exit(number, frame)
+
     for name in ("SIGINT", "SIGBREAK", "SIGTERM"):
         if hasattr(signal, name):  # only Windows has SIGBREAK
             signal.signal(getattr(signal, name), server.handle_exit)
+    hangup = getattr(signal, "SIGHUP", None)  # Windows has none
+    if hangup is not None and signal.getsignal(hangup) != signal.SIG_IGN:  # nohup ignores it
+        signal.signal(hangup, hang_up)
+
+
+async def serve_until_signal(
+    server: "Server", host: "SessionHost", listeners: list["socket"], on_stop: Callable[[], None] = lambda: None
+) -> str:
+    """Serve until a signal stops the server. Return why the run could not be saved, or an empty string."""
+    _stop_on_signals(server)
     clock = asyncio.create_task(host.run())
     await server.serve(listeners)
     on_stop()
@@ -284,5 +298,6 @@ def serve(
         if public_url is not None:
             print_text(f"Listening on {endpoint.scheme}://{endpoint.names[-1]}:{port}")
         _print_welcome(request, room, endpoint.build_url(port))
-        problem = asyncio.run(serve_until_signal(server, host, [listener]))
-    _print_farewell(request, room, problem)
+        with allow_closed_output():
+            problem = asyncio.run(serve_until_signal(server, host, [listener]))
+            _print_farewell(request, room, problem)
