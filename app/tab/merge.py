@@ -28,7 +28,7 @@ from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings
 from app.base.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
 from app.run.contracts import own_contracts
 from app.run.saves.journal import take_abandoned
-from app.run.saves.last_run import keep_run, set_last_aside
+from app.run.saves.last_run import keep_killed, set_last_aside
 from app.run.saves.transfer import separate_last
 from app.views.wallet import labels
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook
@@ -143,7 +143,7 @@ class Merge:
     def make_way_for_run(self, content: bytes) -> None:
         """Give the last run a name of its own, unless it is the one that is coming."""
         saves = Saves(get_saves())
-        list(take_abandoned(saves.directory, partial(keep_run, saves)))  # they would count as the latest run
+        list(take_abandoned(saves.directory, partial(keep_killed, saves)))  # they would count as the latest run
         last = get_home() / _LAST_RUN
         if not last.exists() or last.read_bytes() == content:
             return

@@ -53,7 +53,7 @@ class FirstRun:
         """Save the runs that a crash has left behind, and build the first run. The home screen shows the progress."""
         from app.run.new_run import warn_of_line
         from app.run.saves.journal import take_abandoned
-        from app.run.saves.last_run import continue_run, keep_last, keep_run, report_percent
+        from app.run.saves.last_run import continue_run, keep_killed, keep_last, report_percent
         from app.run.saves.starting import build_session
 
         if not gc.isenabled():  # what has been imported is not garbage
@@ -61,7 +61,8 @@ class FirstRun:
             gc.enable()
         saves = self.app.saves
         show_notice = partial(self.app.call_from_thread, self.app.show_notice)
-        unsaved = [journal for journal in take_abandoned(saves.directory, partial(keep_run, saves)) if journal.problem]
+        abandoned = take_abandoned(saves.directory, partial(keep_killed, saves))
+        unsaved = [journal for journal in abandoned if journal.problem]
         for message in dict.fromkeys(journal.describe() for journal in unsaved):
             show_notice(message, "warning")
         if self.is_default:

@@ -17,6 +17,7 @@ from app.base.storage.database import Notice
 from app.base.storage.errors import StorageBusy, StorageError
 from app.base.storage.save_names import LAST
 from app.base.storage.saves import SaveDocument, Saves
+from app.run.classes.landmarks import advance_landmarks
 from app.run.classes.merging import merge
 from app.run.classes.poll_voters import PollVoters, Voters
 from app.run.classes.record import (
@@ -228,6 +229,8 @@ def _read_saved(where: str, document: SaveDocument, saved_s: float) -> _Carried 
             "beginnings": [beginning] if beginning else [],
         }
     record = convert_record(content)
+    if is_whole:  # up to 0.9.0, an export after a kill had the landmarks of the sitting before
+        record = advance_landmarks(record, [document])
     voters = _list_voters(record)
     record = replace(record, rounds=tuple(asked.hide_voters() for asked in record.rounds))
     if record.id and not CLASS_ID.fullmatch(record.id):  # it names a file

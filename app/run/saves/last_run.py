@@ -27,6 +27,7 @@ from app.base.storage.installation import name_command, name_program
 from app.base.storage.save_names import LAST, is_left
 from app.base.storage.saves import SaveDocument, Saves, read_save_file
 from app.run.bookmarks import Bookmarks
+from app.run.classes.landmarks import store_landmarks
 from app.run.classes.links import link_class
 from app.run.classes.record import find_record
 from app.run.destroying import Remains, remove_save, replace_save
@@ -369,10 +370,18 @@ def choose_own(saves: Saves, own_id: str = "") -> None:
             raise StorageError(problem)
 
 
+def keep_killed(saves: Saves, document: SaveDocument, written_s: float) -> str:
+    """Save the run of a killed program as ``keep_run`` does, and record how far its class had taken it."""
+    problem = keep_run(saves, document, written_s)
+    if not problem and holds_work(document):  # any other run may have been dropped
+        store_landmarks(saves, read_tag(document).class_id, [document])
+    return problem
+
+
 def save_killed(saves: Saves) -> list[SaveDocument]:
     """Save and return the runs of killed programs, oldest first. Raises StorageError if one can't be saved."""
     runs = []
-    for killed in take_abandoned(saves.directory, partial(keep_run, saves)):
+    for killed in take_abandoned(saves.directory, partial(keep_killed, saves)):
         if not killed.document:
             saves.on_notice(killed.describe())
         elif killed.problem:

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from msgspec.structs import replace
 
@@ -12,6 +12,7 @@ from app.base.storage.installation import name_command
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import SaveDocument, Saves
 from app.run.bookmarks import Bookmarks
+from app.run.classes.landmarks import passes_landmark
 from app.run.classes.links import find_class, join_class
 from app.run.classes.migration import find_class_of, migrate
 from app.run.classes.record import ClassRecord, check_is_free
@@ -29,8 +30,6 @@ from chain.simulation.commands import RequestCoins, SubmitTransaction, TakeNode
 from chain.simulation.simulation import Simulation
 from chain.units import Address, Span
 
-_LANDMARK_BYTES: Final = 8
-
 
 def name_serve(saves: Saves, *words: str) -> str:
     """Return a ``serve`` command that finds these saves from any folder."""
@@ -43,23 +42,10 @@ def name_with_saves(saves: Saves, *words: str) -> str:
     return name_command(*words, *folder)
 
 
-def find_landmark(run: Simulation) -> tuple[int, str]:
-    """Return the end of a run's digests, and where that is in those of its saves."""
-    digests = run.history.short_digests
-    return 2 * len(digests), digests[-_LANDMARK_BYTES:].hex()
-
-
 def find_run(states: Sequence[SavedState], record: ClassRecord, run_id: str) -> SavedState | None:
     """Return the latest save of one of the runs that a class refers to."""
     found = (state for state in states if state.tag.id == run_id and state.tag.class_id in ("", record.id))
-    return max(found, key=lambda state: (_is_present(state, record), state.tag.revision), default=None)
-
-
-def _is_present(state: SavedState, record: ClassRecord) -> bool:
-    """Return whether a save has one of a class's runs as far as the class has taken it."""
-    end, digest = record.landmarks.get(state.tag.id, (0, ""))
-    digests = str(state.document["digests"]["short"])
-    return state.tag.id in (record.network, record.lesson) and len(digests) >= end and digests.endswith(digest, 0, end)
+    return max(found, key=lambda state: (passes_landmark(state.document, record), state.tag.revision), default=None)
 
 
 def find_network(states: Sequence[SavedState], record: ClassRecord) -> SavedState | None:
@@ -243,7 +229,7 @@ def open_class(
                 return _give_network(saves, record, size_for_class(wanted, settings), seed)
         elif (nodes := request.count_nodes((network or present).document)) is not None:
             check_is_free(saves, record)
-            if not _is_present(present, record):
+            if not passes_landmark(present.document, record):
                 gone = f"The latest run of the class {record.title} is no longer saved"
                 saves.on_notice(f"{gone}, so it continues from the save “{present.entry.name}”.")
             session = continue_class(saves, record, present, on_progress)

@@ -14,12 +14,16 @@ from app.base.storage.database import Tables
 from app.base.storage.errors import StorageError
 from app.base.storage.save_names import LAST, check_name
 from app.base.storage.saves import SaveDocument, Saves, get_other_tables, make_identity, open_save_file, read_save_file
+from app.run.classes.landmarks import advance_landmarks, passes_landmark, read_landmark, store_landmarks
 from app.run.classes.merging import includes, is_later, take_maxima, unite
 from app.run.classes.migration import find_class_of, is_migrated, migrate, read_carried
 from app.run.classes.record import ClassRecord, check_is_free, find_record, hold_class, read_held_record, write_record
 from app.run.destroying import Remains, Request, replace_save, write_file, write_save
+from app.run.saves.last_run import find_save, save_killed
+from app.run.saves.saved_classes import find_run
 from app.run.saves.states import has_later_state, list_states, read_run
-from app.run.tag import NOTES, put_tag, read_highlight, read_tag
+from app.run.tag import NO_LINK, NOTES, put_tag, read_highlight, read_tag
+from app.run.work import has_commands
 from chain.errors import ChainroomError
 
 Side = Literal["here", "file"]
@@ -51,6 +55,8 @@ def export_save(
 
     Raises the errors of ``Saves.export``.
     """
+    if record is not None:
+        record = advance_landmarks(record, _list_present_runs(saves, record))
     document = None
     with suppress(ChainroomError):  # that of a newer release is copied as it is
         saved = read_run(saves, name)
@@ -58,6 +64,26 @@ def export_save(
             document = _put_notes(saved, record)
     write = partial(write_file, request=Request.FORCE if overwrite else None)
     return saves.export(name, target, write=write, more=more, document=document)
+
+
+def _list_present_runs(saves: Saves, record: ClassRecord) -> list[SaveDocument]:
+    """Return the saves from which a class's network and lesson would continue now."""
+    states = list_states(saves)
+    found = (find_run(states, record, run_id) for run_id in (record.network, record.lesson))
+    return [state.document for state in found if state is not None]
+
+
+def _mark_own_runs(saves: Saves, arriving: SaveDocument) -> None:
+    """Record where a class's runs end on this computer, before a save with the same id arrives. Raises StorageError."""
+    try:
+        class_id = read_tag(arriving).class_id
+    except ChainroomError:  # a run that can't be read is never continued
+        return
+    if find_record(saves, class_id) is None:
+        return
+    save_killed(saves)
+    if (record := find_record(saves, class_id)) is not None:
+        store_landmarks(saves, class_id, _list_present_runs(saves, record))
 
 
 def _put_notes(document: SaveDocument, record: ClassRecord | None) -> SaveDocument:
@@ -76,6 +102,7 @@ def import_save(saves: Saves, source: Path, name: str | None = None, *, overwrit
     """
     document = read_save_file(source)
     tables = get_other_tables(open_save_file(source))
+    _mark_own_runs(saves, document)
     name = saves.choose_name(source) if name is None else check_name(name)
     if overwrite:
         migrate(saves, lambda _: None)  # the save that goes may have the only notes of a class
@@ -121,6 +148,10 @@ def import_record(saves: Saves, document: SaveDocument, network: Side | None = N
     elif here is not None and is_later(here, arrived) and (here.sittings != arrived.sittings or not here.sittings):
         saves.on_notice(f"This computer has a newer copy of the class {record.title}, so its network continues.")
     has_choice = here is not None and not (includes(here, arrived) or includes(arrived, here))
+    if has_choice:
+        with suppress(StorageError), hold_class(saves, record.id):  # an open class stays in its network anyway
+            record = _separate_network(saves, read_held_record(saves, record.id, saves.on_notice) or record)
+            write_record(saves, record)
     return ImportedClass(record, has_choice)
 
 
@@ -137,5 +168,23 @@ def _choose_network(saves: Saves, chosen: ClassRecord, other: ClassRecord) -> Cl
         record = unite(chosen, read_held_record(saves, chosen.id, saves.on_notice) or other)
         sittings = take_maxima(chosen.sittings, other.sittings) | {secrets.token_hex(4): 1}
         record = replace(record, sittings=sittings, opened_s=max(chosen.opened_s, other.opened_s))
+        record = _separate_network(saves, record)
         write_record(saves, record)
     return record
+
+
+def _separate_network(saves: Saves, record: ClassRecord) -> ClassRecord:
+    """Give the chosen network a save with a new id if the other one would pass for its later state.
+
+    That happens when the other network had the same events at first, and its payments came later. Raises StorageError.
+    """
+    landmark = record.landmarks.get(record.network)
+    copies = [state for state in list_states(saves) if state.tag.id == record.network]
+    chosen = next((state for state in copies if read_landmark(state.document) == landmark), None)
+    candidates = (state.document for state in copies if passes_landmark(state.document, record))
+    if chosen is None or all(has_commands(chosen.document, candidate) for candidate in candidates):
+        return record
+    tag = replace(chosen.tag.copy(), save=NO_LINK)
+    separated = put_tag(_put_notes(chosen.document, None), tag)
+    find_save(saves, separated)
+    return advance_landmarks(replace(record, network=tag.id), [separated])

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from app.base.storage.errors import DamagedFile, NewerFile, StorageBusy, StorageError
 from app.run.classes.edit_clock import EditClock
+from app.run.classes.landmarks import find_landmark
 from app.run.classes.links import find_class, join_class
 from app.run.classes.migration import name_beginning
 from app.run.classes.record import (
@@ -24,7 +25,6 @@ from app.run.classes.record import (
     read_held_record,
     write_record,
 )
-from app.run.saves.saved_classes import find_landmark
 from app.run.session import Session
 from app.server.classroom.members import seat_members
 from app.server.host import SessionHost
