@@ -13,6 +13,13 @@ class Asked(msgspec.Struct, frozen=True):
     right: int | None
     """Index of the right answer, once it is revealed; -1 if there is none."""
     reveal: str
+    is_counted: bool = False
+    """Whether the participant has given an anonymous answer that is now hidden and final."""
+
+    @property
+    def is_answered(self) -> bool:
+        """Whether the participant has answered."""
+        return self.own is not None or self.is_counted
 
 
 class Answer(msgspec.Struct, frozen=True, tag_field="command", tag="answer"):

@@ -148,7 +148,9 @@ class Joined(Audience):
         before = session.asked
         session.asked = msgspec.json.decode(page, type=Asked) if page else None
         asked = session.asked
-        if asked is not None and (before is None or (before.ask, before.answers) != (asked.ask, asked.answers)):
+        if asked is None or asked.is_counted:
+            return
+        if before is None or (before.ask, before.answers) != (asked.ask, asked.answers):
             self.show_notice(f"Your teacher asks a question. Press {describe_way(self, 'go.lesson')} to answer.")
 
     def _build_session(self) -> Session:

@@ -10,8 +10,10 @@ from pydantic import BaseModel, Field
 
 from app.figures.wallet import Asset, Caution, Message, Review, WalletFigure
 from app.run.address_holders import Holders
+from app.run.classes.students import Student
 from app.run.payments.effects import Effects, Flow, Permission
 from app.run.payments.signing_warnings import Acquaintances, find_warnings
+from app.server.classroom.roster import Roster
 from app.server.errors import Refusal
 from chain.crypto.hashing import digest
 from chain.ledger.actions import Action, Call, Transfer
@@ -87,7 +89,16 @@ class BaitModel(BaseModel):
     hands: tuple[int, int] = Field(description="Those of `answered` who have raised a hand: to sign, and to reject.")
     signed: int | None = Field(description="How many have signed; null until the teacher reveals it.")
     moral: str = Field(description="Empty until the teacher reveals the result.")
-    has_signed: bool | None = Field(description="The requesting participant's own answer, if any.")
+    has_signed: bool | None = Field(description="Your own answer, unless you have joined again since giving it.")
+    is_counted: bool = Field(default=False, description="Whether you have answered, even if `has_signed` is null.")
+
+
+class DrillAnswer(NamedTuple):
+    """A student's answer, which exists only in memory."""
+
+    signs: bool
+    joined_ms: int
+    """Identifies the sign-in that gave it. Whoever signs in under that name later may be someone else."""
 
 
 class Bait(BaseModel):
@@ -101,20 +112,34 @@ class Bait(BaseModel):
     hands: tuple[int, int] = (0, 0)
     result: tuple[int, int] | None = None
     """How many have signed and rejected it, once that is revealed."""
-    answers: dict[bytes, bool] = Field(default={}, exclude=True)
-    """Whether each person has signed, by address."""
+    answers: dict[str, DrillAnswer] = Field(default={}, exclude=True)
+    """By student id, in the order in which they were given."""
 
-    def count(self, world: World) -> tuple[int, int]:
-        """Return how many have signed and rejected it."""
-        answers = [self.answers.get(owner.address) for owner in world.tables.owners.values()]
-        return self.result or (answers.count(True) + self.hands[0], answers.count(False) + self.hands[1])
+    @property
+    def has_answers(self) -> bool:
+        """Whether anyone has answered, on a phone or by hand."""
+        return bool(self.answers) or any(self.result or self.hands)
 
-    def reveal(self, world: World) -> None:
+    def answer(self, student: Student, *, signs: bool) -> None:
+        """Note a student's answer, unless they have already given one."""
+        self.answers.setdefault(student.id, DrillAnswer(signs, student.joined_ms))
+
+    def _list_first_answers(self, roster: Roster) -> dict[str, DrillAnswer]:
+        """Return one answer for each person, even if the teacher has since combined two entries of the roster."""
+        return {roster.resolve_id(student_id): answer for student_id, answer in reversed(self.answers.items())}
+
+    def count(self, roster: Roster) -> tuple[int, int]:
+        """Return how many have signed and rejected it, including those who have left."""
+        choices = [answer.signs for answer in self._list_first_answers(roster).values()]
+        return self.result or (choices.count(True) + self.hands[0], choices.count(False) + self.hands[1])
+
+    def reveal(self, roster: Roster) -> None:
         """Close the request."""
-        self.result = self.count(world)
+        self.result = self.count(roster)
 
-    def show(self, world: World, node: int | None) -> BaitModel:
-        """Return the request for a node's owner, or for the teacher and the projector."""
+    def show(self, world: World, roster: Roster, student: Student | None) -> BaitModel:
+        """Return the request for a student, or for the teacher and the projector."""
+        own = None if student is None else self._list_first_answers(roster).get(student.id)
         lure = LURES[self.name]
         review = _build_review(world, lure)
         message = Message("message", "New message" if self.text else lure.sender, "plain", self.text or lure.story)
@@ -124,11 +149,12 @@ class Bait(BaseModel):
             story=message.text,
             preview=[*review.effects, *(warning.text for warning in review.warnings)],
             figure=msgspec.to_builtins(figure),
-            answered=sum(self.count(world)),
+            answered=sum(self.count(roster)),
             hands=self.hands,
             signed=self.result[0] if self.result else None,
             moral=f"{moral} This was a drill, so no coins have moved." if self.result else "",
-            has_signed=None if node is None else self.answers.get(world.tables.owners[node].address),
+            has_signed=own.signs if student and own and own.joined_ms == student.joined_ms else None,
+            is_counted=own is not None,
         )
 
 

@@ -124,7 +124,7 @@ def _find_move(room: Classroom, values: Values) -> NextMove | None:
 
 def _find_drill_move(room: Classroom, bait: Bait) -> NextMove:
     async def reveal() -> None:
-        bait.reveal(room.host.world)
+        bait.reveal(room.roster)
 
     async def close() -> None:
         room.drill.bait = None

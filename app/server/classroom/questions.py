@@ -30,7 +30,7 @@ class ClassQuestion(BaseModel):
         description="Index of the right answer, once it is revealed with the counts; -1 if there is none.",
     )
     voted: int = 0
-    own: int | None = Field(default=None, description="Your answer.")
+    own: int | None = Field(default=None, description="Your answer; null while `is_counted` hides it.")
     counts: list[int] | None = None
     left_s: int | None = Field(default=None, description="Seconds left to answer; null: no limit.")
     reveal: str = Field(default="", description="Explanation of the right answer, once it is revealed.")
@@ -38,7 +38,10 @@ class ClassQuestion(BaseModel):
     id: str = Field(default="", description="Identifies this round of the question.")
     limit_s: int | None = Field(default=None, description="Seconds to answer in all; null: no limit.")
     before: list[int] | None = Field(default=None, description="With `counts`: those of the last time it was asked.")
-    changed: int | None = Field(default=None, description="With `before`: how many chose another answer than then.")
+    changed: int | None = Field(
+        default=None,
+        description="With `before`: how many changed their answer. If either round is a poll, null until the reveal.",
+    )
     hands: dict[int, int] = Field(default={}, description="With `counts`: the raised hands among them, by answer.")
     is_poll: bool | None = Field(default=None, description="Whether it is anonymous; null: until an answer is right.")
     is_counted: bool = Field(default=False, description="Whether your anonymous answer can no longer be changed.")
@@ -78,6 +81,8 @@ class ClassQuestions:
         """The time that remained when each round was taken off the pages."""
         self._hidden_voters: dict[str, list[str]] = {}
         """By round, the students whose anonymous votes are from before a restart."""
+        self._sealed = set[tuple[str, str]]()
+        """The ids of the round and the student for each vote whose student has signed in again since."""
         if record.question in self._rounds:
             self.display(record.question)
 
@@ -136,6 +141,11 @@ class ClassQuestions:
             return set()
         return {*self.current.list_votes(), *self._hidden_voters.get(self._current_id, ())}
 
+    def _is_hidden(self, asked: Round, student: str) -> bool:
+        """Return whether a student has a vote in a round that they can neither see nor change."""
+        is_sealed = asked.is_anonymous and (asked.id, student) in self._sealed
+        return is_sealed or student in self._hidden_voters.get(asked.id, ())
+
     def get_left_s(self) -> int | None:
         """Return the seconds left to answer the current round, or None without a limit."""
         return None if self._ends_s is None else max(0, round(self._ends_s - time.monotonic()))
@@ -150,26 +160,29 @@ class ClassQuestions:
         """Return any round as ``show`` does. With ``compares``, the counts come with those of the previous round."""
         counts = asked.count_votes()
         is_revealed = asked.right is not None
+        is_hidden = self._is_hidden(asked, student)
         seen = ClassQuestion(
             ask=asked.ask,
             answers=[*asked.choices],
             right=asked.right,
             voted=sum(counts),
-            own=asked.list_votes().get(student) if student else None,
+            own=asked.list_votes().get(student) if student and not is_hidden else None,
             left_s=self.get_left_s() if asked.id == self._current_id and not is_revealed else None,
             reveal=asked.why if is_revealed else "",
             number=[*self._rounds].index(asked.id) + 1,
             id=asked.id,
             limit_s=asked.limit_s,
             is_poll=asked.is_poll,
-            is_counted=student in self._hidden_voters.get(asked.id, ()),
+            is_counted=is_hidden,
         )
         if is_teacher or is_revealed:
             seen.counts = counts
             seen.hands = asked.hands
             if compares and (earlier := self._find_earlier(asked)) is not None:
                 seen.before = earlier.count_votes()
-                seen.changed = _count_changes(asked, earlier)
+                # Watching this number during the vote would show how each respondent has answered the poll.
+                if is_revealed or not (asked.is_anonymous or earlier.is_anonymous):
+                    seen.changed = _count_changes(asked, earlier)
         return seen
 
     # The teacher ------------------------------------------------------------------------------------------------------
@@ -266,17 +279,26 @@ class ClassQuestions:
         if self._ends_s is not None and time.monotonic() > self._ends_s:
             raise _refuse("Time is up.")
         hidden = self._hidden_voters.get(asked.id, [])
-        if student in hidden:
+        if self._is_hidden(asked, student):
             raise _refuse("Your vote is already counted, and can't be changed.")
         if asked.is_anonymous and len(hidden) < sum(asked.unnamed.values()):  # anyone might be voting twice
             raise _refuse("This poll takes no more votes. Your teacher can ask it again.")
         self._put_answer(asked, student, choice)
+
+    def seal_votes(self, student: str) -> None:
+        """Hide a student's anonymous votes so far, since someone else may have signed in under their name.
+
+        The votes also become final: if one were changed, the count that fell would give it away.
+        """
+        polls = (asked for asked in self._rounds.values() if asked.is_anonymous)
+        self._sealed.update((poll.id, student) for poll in polls if student in poll.list_votes())
 
     def drop_open_vote(self, student: str) -> None:
         """Drop a removed student's vote in the open round. In a poll, the count that fell would give it away."""
         asked = self.current
         if asked is not None and asked.right is None and not asked.is_poll and student in asked.list_votes():
             self._put_answer(asked, student, None)
+            self._sealed.discard((asked.id, student))
 
     def _put_answer(self, asked: Round, student: str, choice: int | None) -> None:
         given_ms = self._clock.latest_ms if asked.is_anonymous else self._clock.tick()  # no file has a poll's times
@@ -288,6 +310,11 @@ class ClassQuestions:
         for asked in self.list_all():
             if not (asked.is_anonymous and new_id in asked.list_votes()):
                 self._put(asked.reassign({old_id: new_id}))
+                if old_id in asked.list_votes():  # it was cast under another sign-in
+                    self._sealed.add((asked.id, new_id))
+        for voters in self._hidden_voters.values():
+            if old_id in voters and new_id not in {*voters, *self.list_voters()}:
+                voters[voters.index(old_id)] = new_id
         self._steps = tuple(asked.reassign({old_id: new_id}) for asked in self._steps)
         self._scores = None
 

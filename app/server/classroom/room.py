@@ -35,10 +35,11 @@ from app.server.classroom.progress import ClassProgress
 from app.server.classroom.questions import ClassQuestions
 from app.server.classroom.roster import Roster
 from app.server.host import SessionHost
+from app.server.join_codes import Machine
 from chain.errors import ChainroomError, CommandRefused
 from chain.replay import Bookmark
 from chain.simulation.commands import Command, MineBlock, TurnByzantine
-from chain.units import SECOND, TimeUs
+from chain.units import SECOND, Address, TimeUs
 
 MORE_NODES: Final = 20
 """Number of nodes to add that is suggested for a full class."""
@@ -131,9 +132,9 @@ class Classroom:
         owners = self.host.world.tables.owners
         since_s = time.monotonic() - HERE_S
         present = {node for node in owners if self.seen_s.get(node, self._loaded_s) > since_s}
-        if self.bait is not None:
-            present.update(node for node, owner in owners.items() if owner.address in self.bait.answers)
         voters = self.questions.list_voters()
+        if self.bait is not None:
+            voters.update(self.bait.answers)
         if get_lesson_name(self.host.session.simulation) and not self.lessons.notes.vote.is_played:
             voters.update(self.lessons.notes.vote.ballots)
         return present | {node for node, student in self.roster.get_seated().items() if student.id in voters}
@@ -213,6 +214,13 @@ class Classroom:
     def forget_shared(self) -> None:
         """Compute the results of ``share`` anew, after a change that is not part of the run."""
         self._known = None, {}
+
+    async def join(self, code: str, name: str, own: Address | None, machine: Machine, device: str) -> int:
+        """Sign a student in, and return their node. Raises the errors of ``Members.join``."""
+        node = await self.members.join(code, name, own, machine, device)
+        self.questions.seal_votes(self.roster.get(node).id)
+        self.seen_s[node] = time.monotonic()
+        return node
 
     async def unseat(self, node: int, removal: Removal | None = None) -> None:
         """Let a student leave, or remove or ban them. Their answers to closed rounds stay. Raises CommandRefused."""

@@ -48,6 +48,14 @@ class Roster:
             raise CommandRefused("command/node", "This person has already left the class.")
         return student
 
+    def resolve_id(self, student_id: str) -> str:
+        """Return a student's current id, which changes when ``link`` combines them with another entry."""
+        visited = set[str]()  # merged copies may have linked two entries in both directions
+        while student_id in self._students and student_id not in visited:
+            visited.add(student_id)
+            student_id = self._students[student_id].same_as or student_id
+        return student_id
+
     def get_key_names(self) -> dict[bytes, str]:
         """Return the texts from which the keys of all participants so far are derived, by address."""
         self._follow_run()

@@ -268,7 +268,8 @@ async def _begin_part(room: Classroom, position: int, *, resumes: bool = False) 
         _ask(room, part)
     elif part.drill:
         fresh = Bait(name=part.drill, text=part.text or "", why=part.reveal or "")
-        room.drill.bait = stage.drills.get(position, fresh)
+        earlier = stage.drills.get(position, fresh)
+        room.drill.bait = earlier if earlier.has_answers else fresh  # a rehearsal must not give the result away
     elif part.scene:
         await _begin_scene(room, part.scene)
     stage.has_begun = True

@@ -39,7 +39,7 @@ async def reveal_bait(room: Room) -> None:
     """Show everybody how many have signed, and what was wrong with the request."""
     if room.bait is None:
         raise Refusal("", "Send the bait first.")
-    room.bait.reveal(room.host.world)
+    room.bait.reveal(room.roster)
     await room.host.store()
 
 
@@ -53,4 +53,4 @@ async def close_bait(room: Room) -> None:
 @bait.post("/me/bait")
 async def answer_bait(room: Room, node: Own, signs: Annotated[bool, Body(embed=True, strict=True)]) -> None:
     """Sign or reject the request. Only the first answer counts."""
-    room.drill.get_open().answers.setdefault(room.host.world.tables.owners[node].address, signs)
+    room.drill.get_open().answer(room.roster.get(node), signs=signs)

@@ -14,6 +14,7 @@ from starlette.requests import HTTPConnection
 from app.server.authentication import allow
 from app.server.errors import Problem
 from app.server.host import SessionHost
+from app.server.text_check import check_text
 from chain.units import Address
 from chain.wallet.address import encode_address
 
@@ -93,5 +94,6 @@ class _TaggedRoute(APIRoute):
 def build_router(name: str) -> APIRouter:
     """Return the router of a resource, readable with any valid token."""
     readers = [Depends(allow("reader")), Depends(HTTPBearer(auto_error=False))]  # the second adds the scheme to OpenAPI
+    checks = [*readers, Depends(check_text)]
     path = f"{PREFIX}/{name}"
-    return APIRouter(prefix=path, tags=[name], route_class=_TaggedRoute, dependencies=readers, responses=ERRORS)
+    return APIRouter(prefix=path, tags=[name], route_class=_TaggedRoute, dependencies=checks, responses=ERRORS)

@@ -120,7 +120,8 @@ def describe_person(room: Classroom, node: int) -> dict[str, Any]:
 
 
 def describe_all(room: Classroom, node: int | None = None, *, is_teacher: bool = False) -> dict[str, Any]:
-    question = room.questions.show("" if node is None else room.roster.get(node).id, is_teacher=is_teacher)
+    student = None if node is None else room.roster.get(node)
+    question = room.questions.show("" if student is None else student.id, is_teacher=is_teacher)
     host = room.host
     about: dict[str, Any] = {"is_playing": host.is_playing, "speed": host.session.speed, "question": question}
     progress = room.get_progress()
@@ -130,7 +131,7 @@ def describe_all(room: Classroom, node: int | None = None, *, is_teacher: bool =
     about["decision_form"] = find_teacher_form(room)
     about["decision"] = describe_decision(about["decision_form"])
     about["vote"] = describe_vote(room, node, is_teacher=is_teacher)
-    about["bait"] = room.bait and room.bait.show(room.host.world, node)
+    about["bait"] = room.bait and room.bait.show(room.host.world, room.roster, student)
     return room.share(_describe_run) | about
 
 

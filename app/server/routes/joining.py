@@ -1,6 +1,5 @@
 """Routes for those who have no token yet: how to join a class, and joining it."""
 
-import time
 from typing import Annotated
 
 from fastapi import APIRouter, Body, Depends
@@ -13,9 +12,10 @@ from app.server.forwarding import has_unnamed_proxy
 from app.server.join_codes import Machine
 from app.server.routes.base import ERRORS, PREFIX
 from app.server.routes.classroom import Room, Short
+from app.server.text_check import check_text
 from chain.wallet.address import decode_address
 
-joining = APIRouter(prefix=f"{PREFIX}/join", tags=["class"], responses=ERRORS)
+joining = APIRouter(prefix=f"{PREFIX}/join", tags=["class"], dependencies=[Depends(check_text)], responses=ERRORS)
 Text = Annotated[str, Body(max_length=120)]
 
 
@@ -57,8 +57,7 @@ async def join(
     """
     access: Authenticator = connection.app.state.access
     own = decode_address(address) if address else None
-    node = await room.members.join(code, name, own, machine, device)
-    room.seen_s[node] = time.monotonic()
+    node = await room.join(code, name, own, machine, device)
     return access.issue("participant", room.members.get_ticket(node))
 
 

@@ -46,7 +46,7 @@ def build_column(app: Program) -> Content | None:
     session = app.run_shown
     attempt = get_attempt(session)
     asked = session.asked
-    if asked is not None and (attempt is None or asked.own is None or asked.right is not None):
+    if asked is not None and (attempt is None or not asked.is_answered or asked.right is not None):
         return _join(_build_question(asked))
     if attempt is None:
         return _build_class_note(app)
@@ -236,8 +236,10 @@ def _describe_way(lesson: Lesson, step: Step) -> str:
 def _build_question(asked: Asked) -> list[Part]:
     parts: list[Part] = [("Your teacher asks", "bold $primary"), (asked.ask, "")]
     parts += [(f"Your answer: {asked.answers[asked.own]}", "")] if asked.own is not None else []
+    if asked.is_counted:
+        parts.append(("Your vote is counted.", ""))
     if asked.right is None:
-        return [*parts, (f"{LESSON}  answer", OFFER)]
+        return parts if asked.is_counted else [*parts, (f"{LESSON}  answer", OFFER)]
     right = [(f"✓ {asked.answers[asked.right]}", "$success"), (asked.reveal, "")]
     return [*parts, *(right if asked.right >= 0 else [])]
 

@@ -54,7 +54,7 @@ def ask_lesson(app: Program) -> None:
     session = app.run_shown
     attempt = get_attempt(session)
     asked = session.asked
-    if asked is not None and asked.right is None and (attempt is None or asked.own is None):
+    if asked is not None and asked.right is None and not asked.is_counted and (attempt is None or asked.own is None):
 
         def send(index: int | None) -> None:
             if index is not None and session.send is not None:
@@ -100,7 +100,7 @@ async def press_button(app: Program) -> None:
     """Do what leads on in the lesson: ask a question, or open or start the current step."""
     session = app.run_shown
     attempt = get_attempt(session)
-    if attempt is None or attempt.is_closed or (session.asked is not None and session.asked.own is None):
+    if attempt is None or attempt.is_closed or (session.asked is not None and not session.asked.is_answered):
         ask_lesson(app)
     elif attempt.has_screen:
         _return_to_screen(app, attempt)

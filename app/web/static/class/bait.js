@@ -21,8 +21,9 @@ function describeCounts(seen) {
   return answered ? `${signed} signed, and ${answered - signed} rejected it.` : "";
 }
 
-function Answers({ has_signed: hasSigned, moral }) {
+function Answers({ has_signed: hasSigned, is_counted: isCounted, moral }) {
   if (hasSigned !== null) return h("h2", { role: "status" }, hasSigned ? "You signed." : "You rejected it.");
+  if (isCounted) return h("h2", { role: "status" }, "Your answer was counted.");
   if (moral) return null;
   const answer = (signs) => () => request("POST", "/class/me/bait", { signs }, AGAIN);
   return h(
