@@ -4,13 +4,16 @@ import csv
 import io
 import json
 import shutil
+import signal
 from collections import Counter
 from pathlib import Path
+from types import SimpleNamespace
 
 import msgspec
 
 from app.base.storage.saves import Saves
 from app.cli.root import cli
+from app.cli.serve import serve_until_signal
 from app.cli.served_run import ServeRequest, open_served
 from app.run.classes.record import ClassRecord
 from app.run.saves.last_run import build_document
@@ -68,6 +71,24 @@ class ClassHome(SmallClass):
 
     async def stop(self) -> None:
         assert await self.host.close() == ""
+
+    async def hang_up(self) -> None:
+        """End the server by closing its terminal. Windows has no signal for that, so it gets Ctrl+Break."""
+        hangup = getattr(signal, "SIGHUP", None) or signal.SIGBREAK
+        exits = []
+
+        async def serve(_listeners: object) -> None:
+            for _ in range(2):
+                signal.raise_signal(hangup)
+            assert exits, "the server wasn't told to stop"
+
+        server = SimpleNamespace(serve=serve, handle_exit=lambda number, _: exits.append(number))
+        before = {number: signal.signal(number, lambda *_: None) for number in (hangup, signal.SIGINT, signal.SIGTERM)}
+        try:
+            assert await serve_until_signal(server, self.host, []) == ""
+        finally:
+            for number, handler in before.items():
+                signal.signal(number, handler)
 
     async def kill(self) -> None:
         """End the server, and leave the files as they are now."""

@@ -15,7 +15,7 @@ from app.base.storage.save_names import LAST
 from app.cli.root import cli
 from app.server.authentication import Authenticator, read_secret
 from tests.helpers.class_home import ClassHome
-from tests.helpers.score_checks import check_reports, check_scores
+from tests.helpers.score_checks import SHOP, check_reports, check_scores, compare, read_coins
 from tests.helpers.score_sheet import Question, Round, ScoreSheet, Stage
 
 QUESTIONS = {
@@ -60,6 +60,8 @@ class Term:
         self.moves: list[str] = []
         self.own_poll: Round | None = None
         """The latest poll, while this computer knows who has voted in it."""
+        self.ending = "stop"
+        """The method of ``ClassHome`` that ends a server before an export, an import or a change of computer."""
         self._go_to("school")
         self.home.open(is_new=True)
         self._class_id = self.home.classroom.id
@@ -180,6 +182,42 @@ class Term:
         await self.home.teach("DELETE", "/question")
         self.sheet.stage.question = None
 
+    # Drills and coins -------------------------------------------------------------------------------------------------
+
+    async def start_drill(self) -> None:
+        await self.home.teach("PUT", "/bait")
+        self.sheet.note()
+        self.sheet.drill = {}
+
+    async def sign(self, name: str, signs: int) -> None:
+        await self.home.do(name, "POST", "/class/me/bait", signs=bool(signs))
+        self.sheet.drill.setdefault(self.sheet.get_seated(name).key, self.sheet.note(bool(signs)))
+
+    async def end_drill(self) -> None:
+        await self.home.teach("POST", "/bait/result")
+        bait = await self._read("bait")
+        answers = [entry.value for entry in self.sheet.drill.values()]
+        compare("Result of the drill", (bait["signed"], bait["answered"]), (sum(answers), len(answers)))
+        await self.home.teach("DELETE", "/bait")
+        self.sheet.drill = None
+
+    async def pay(self, name: str, coins: int) -> None:
+        """Pay the shop, with time before for the student's first coins, and time after for the payment."""
+        self.home.wait(120)
+        await self.home.do(name, "POST", "/class/me/payments", to=SHOP, amount=str(coins))
+        self.home.wait(120)
+        await self.home.host.store()
+        self.sheet.network_changes.add(self.sheet.note().time)
+        self.sheet.network.paid += coins
+        self.sheet.network.coins = await read_coins(self.home)
+
+    async def linger(self) -> None:
+        """Leave the class open without changing it, so that its run is written many times."""
+        for _ in range(30):
+            self.home.host.session.simulation.run_until(self.home.host.now_us + 1)
+            self.home.host.session.go_live()
+            await self.home.host.store()
+
     # The lesson -------------------------------------------------------------------------------------------------------
 
     async def start_lesson(self) -> None:
@@ -246,6 +284,14 @@ class Term:
 
     def _open(self) -> None:
         self.home.open(class_id=self._class_id)
+        if self.sheet.drill is not None:
+            self.sheet.drill.clear()
+
+    async def end_by(self, ending: str) -> None:
+        self.ending = ending
+
+    async def _end_server(self) -> None:
+        await getattr(self.home, self.ending)()
 
     async def restart(self) -> None:
         await self.home.stop()
@@ -257,7 +303,7 @@ class Term:
 
     async def switch(self) -> None:
         """Continue on the other computer, without taking a file there."""
-        await self.home.stop()
+        await self._end_server()
         self._go_to(OTHER[self.computer])
         self._open()
 
@@ -267,7 +313,7 @@ class Term:
 
     async def import_file(self, network: str = "") -> None:
         """Import the other computer's latest file, which may be out of date."""
-        await self.home.stop()
+        await self._end_server()
         await self._import_and_open(network)
 
     async def carry(self, network: str = "") -> None:
@@ -277,7 +323,7 @@ class Term:
         await self._import_and_open(network)
 
     async def _stop_and_export(self) -> None:
-        await self.home.stop()
+        await self._end_server()
         run_saves("export", LAST, self._folder / f"{self.computer}.json", "--with-keys")
         self.exported[self.computer] = deepcopy(self.sheet)
 

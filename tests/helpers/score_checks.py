@@ -5,9 +5,12 @@ import html
 import io
 import re
 
+from chain.units import COIN, Address
+from chain.wallet.address import encode_address
 from tests.helpers.class_home import ClassHome
 from tests.helpers.score_sheet import Round, ScoreSheet, Student
 
+SHOP = encode_address(Address(b"s" * 20))
 VERDICTS = {True: "right", False: "wrong", None: ""}
 TICKS = {True: "✓", False: "✗", None: "–"}
 
@@ -19,7 +22,11 @@ def compare(subject: str, shown: object, expected: object) -> None:
 async def check_scores(home: ClassHome, sheet: ScoreSheet) -> None:
     await check_reports(home, sheet)
     await _check_teachers_page(home, sheet)
-    if sheet.shown is None and sheet.stage.teaching is None:
+    if sheet.stage.teaching is None:  # a lesson has its own coins
+        await _check_coins(home, sheet)
+    if sheet.drill is not None:
+        await _check_drill(home, sheet)
+    elif sheet.shown is None and sheet.stage.teaching is None:
         await _check_podium(home, sheet)
     else:  # the podium is hidden
         await _check_own_answers(home, sheet)
@@ -136,3 +143,27 @@ async def _check_own_answers(home: ClassHome, sheet: ScoreSheet) -> None:
             choice = sheet.step.find_choice(student)
             expected = "" if choice is None else sheet.step.question.choices[choice]
             compare(f"Own vote: {student.name}", phone["vote"]["own"], expected)
+
+
+async def read_coins(home: ClassHome) -> dict[str, str]:
+    """Return the coins of the seated students in the report, by address."""
+    rows = csv.reader(io.StringIO((await home.send("teacher", "GET", "/class/report.csv")).text))
+    coins = {row[0]: row[3] for row in rows}
+    return {person["address"]: coins[person["name"]] for person in (await home.teach("GET", ""))["participants"]}
+
+
+async def _check_coins(home: ClassHome, sheet: ScoreSheet) -> None:
+    shop = await home.do("teacher", "GET", f"/addresses/{SHOP}")
+    compare("Coins of the shop", int(shop["balance"]), sheet.network.paid * COIN)
+    shown = await read_coins(home)
+    for address in shown.keys() & sheet.network.coins.keys():
+        compare(f"Coins of {address}", shown[address], sheet.network.coins[address])
+
+
+async def _check_drill(home: ClassHome, sheet: ScoreSheet) -> None:
+    for student in sheet.list_students("seated"):
+        bait = (await home.do(student.name, "GET", "/class/me"))["bait"]
+        answer = sheet.drill.get(student.key)
+        is_visible = answer is not None and answer.time > student.facts["presence"].time
+        expected = len(sheet.drill), answer is not None, answer.value if is_visible else None
+        compare(f"Drill: {student.name}", (bait["answered"], bait["is_counted"], bait["has_signed"]), expected)

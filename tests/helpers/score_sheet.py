@@ -127,6 +127,16 @@ class Stage:
     """The rounds of the plan's parts, by position."""
 
 
+@dataclass
+class Network:
+    """What can't be merged."""
+
+    paid: int = 0
+    """The coins that students have paid to the shop."""
+    coins: dict[str, str] = field(default_factory=dict)
+    """The students' coins by address, as reported when the clock last ran. They include rewards and fees."""
+
+
 class ScoreSheet:
     """One copy of a class."""
 
@@ -137,6 +147,11 @@ class ScoreSheet:
         """Whom each earlier student has turned out to be."""
         self.stage = Stage()
         self.changes: set[int] = set()
+        self.network = Network()
+        self.network_changes: set[int] = set()
+        """The changes that another copy adopts only with the network, or when the teacher chooses a network."""
+        self.drill: dict[StudentKey, Entry] | None = None
+        """The first answers to the open drill."""
         self.now = 0
 
     def note(self, value: Any = None) -> Entry:
@@ -305,7 +320,11 @@ class ScoreSheet:
         continuing = file if network == "file" or self.changes < file.changes else self
         seated = {(student.key, student.name) for student in continuing.list_students("seated")}
         self.stage = continuing.stage
-        self.changes |= file.changes
+        self.network = continuing.network
+        self.network_changes |= file.network_changes
+        self.changes |= file.changes if network or continuing is file else file.changes - file.network_changes
+        if network:
+            self.network_changes.add(self.note().time)
         for key, student in file.students.items():
             self.students.setdefault(key, student).merge(student)
         for time, vote in file.rounds.items():

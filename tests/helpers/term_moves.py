@@ -11,6 +11,7 @@ NAMES = ("Ana", "Ben", "Cem", "Dora", "Eva", "Femi")
 NAMES_PER_DEVICE = 5
 WEIGHTS = {"answer": 24, "vote": 20, "join": 5, "reveal": 7, "confirm": 3, "go_to_step": 9, "show_votes": 3}
 WEIGHTS |= {"vote_again": 3, "carry": 2, "switch": 3, "leave": 2, "remove": 2, "export": 0.5, "fail_to_join": 0.5}
+WEIGHTS |= {"sign": 12, "end_drill": 4, "start_drill": 3, "pay": 4, "end_by": 3}
 """How likely each kind of move is. The others have the weight 1."""
 
 
@@ -29,6 +30,8 @@ def choose_move(term: Term, random: Random) -> str:
 
 def list_moves(term: Term) -> list[str]:
     sheet = term.sheet
+    if sheet.drill is not None:
+        return [*_iter_joins(sheet), *_iter_drill_moves(sheet)]
     teaching = _iter_question_moves(term) if sheet.step is None else _iter_step_moves(sheet)
     return [*_iter_joins(sheet), *_iter_student_moves(sheet), *teaching, *_iter_computer_moves(term)]
 
@@ -62,6 +65,13 @@ def _iter_student_moves(sheet: ScoreSheet) -> Iterator[str]:
     yield from (f"lift_ban {student.name}" for student in sheet.list_students("banned"))
 
 
+def _iter_drill_moves(sheet: ScoreSheet) -> Iterator[str]:
+    yield from ("end_drill", "restart", "kill")
+    for student in sheet.list_students("seated"):
+        yield from (f"{kind} {student.name}" for kind in ("leave", "remove"))
+        yield from (f"sign {student.name} {signs}" for signs in range(2))
+
+
 def _iter_votes(kind: str, sheet: ScoreSheet, vote: Round) -> Iterator[str]:
     for student, choice in product(sheet.list_students("seated"), range(2)):
         is_final = vote.question.is_poll and student.key in vote.answers
@@ -81,7 +91,8 @@ def _iter_question_moves(term: Term) -> Iterator[str]:
         yield from (f"ask {name}" for name in QUESTIONS)
         yield from (f"ask_again {column}" for column in range(len(sheet.list_questions())))
         yield from (f"go_to_part {index + 1}" for index in range(len(PLAN)))
-        yield "start_lesson"
+        yield from ("start_lesson", "start_drill", "linger")
+        yield from (f"pay {student.name} {coins}" for student in sheet.list_students("seated") for coins in (1, 3, 7))
     else:
         yield from ("go_to_step", "end_lesson")
     for column, earlier in enumerate(sheet.list_questions()):
@@ -121,6 +132,7 @@ def _iter_imports(kind: str, here: ScoreSheet, file: ScoreSheet) -> Iterator[str
 def _iter_computer_moves(term: Term) -> Iterator[str]:
     other = OTHER[term.computer]
     yield from ("restart", "kill")
+    yield from (f"end_by {ending}" for ending in ("stop", "hang_up", "kill") if ending != term.ending)
     if term.sheet.students:
         yield "export"
         yield from _iter_imports("carry", term.sheets.get(other, ScoreSheet()), term.sheet)

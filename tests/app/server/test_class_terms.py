@@ -1,4 +1,4 @@
-"""After every move of a term, the reports, the podium and the phones agree with an independent score sheet.
+"""After every move of a term, the reports, the podium, the phones and the coins agree with an independent score sheet.
 
 A failure prints the term so far, which can be added to ``TERMS``.
 """
@@ -9,6 +9,9 @@ from random import Random
 import pytest
 
 from app.base.storage import encryption
+from app.run.saves.last_run import build_document
+from app.run.saves.states import list_states
+from app.run.work import has_commands
 from tests.helpers.class_term import Term
 from tests.helpers.term_moves import choose_move
 
@@ -57,6 +60,13 @@ TERMS = {
     "all who share a tablet score": (
         "join Ana tablet; ask fees; answer Ana 0; leave Ana; join Ben tablet; answer Ben 1; reveal 0; close",
         {"Ana": 1, "Ben": 0},
+    ),
+    "a drill counts each first answer on a tablet, until a restart resets it": (
+        (
+            "join Ana tablet; start_drill; sign Ana 0; restart; sign Ana 1; leave Ana; join Ben tablet; sign Ben 0; "
+            "leave Ben; join Ana tablet; sign Ana 0; end_drill"
+        ),
+        {"Ana": 0},
     ),
     "a removed student returns with her points": (
         f"{BOTH_RIGHT}; remove Ana; join Ana",
@@ -203,3 +213,35 @@ async def test_a_student_who_joined_two_copies_keeps_her_account_in_the_network_
     at_home = await read_address(term)
     await term.play(ending)
     assert await read_address(term) == at_home != at_school
+
+
+JOURNEYS = {
+    "the newer copy": ("pay Ana 30; switch; linger; switch; carry", 31),
+    "a closed terminal": ("end_by hang_up; pay Ana 30; switch; linger; switch; carry", 31),
+    "both changed": ("pay Ana 30; linger; switch; pay Ana 5; switch; carry", 6),
+    "the file is chosen": ("pay Ana 30; export; switch; pay Ana 5; linger; import_file file", 31),
+    "this computer is chosen": ("pay Ana 30; linger; export; switch; pay Ana 5; import_file here", 6),
+    "the file is chosen afterwards": ("pay Ana 30; export; switch; pay Ana 5; import_file; import_file file", 31),
+    "a file without new payments": ("ask fees; export; switch; pay Ana 5; linger; import_file file; carry", 1),
+    "a computer without new payments": ("pay Ana 30; linger; export; switch; ask fees; import_file", 1),
+}
+"""What happens after a class has moved to a second computer, and the coins that the shop has in the end."""
+
+
+@pytest.mark.parametrize(("script", "paid"), JOURNEYS.values(), ids=JOURNEYS)
+async def test_the_right_network_continues_after_kills(term, script, paid):
+    await term.play(f"join Ana; pay Ana 1; carry; end_by kill; {script}; restart")
+    assert term.sheet.network.paid == paid
+
+
+async def test_the_rejected_network_stays_saved(term):
+    await term.play("join Ana; carry; end_by kill; ask fees; export; switch; pay Ana 5")
+    rejected = build_document(term.home.host.session)
+    await term.play("import_file file; pay Ana 1; restart")
+    assert any(has_commands(state.document, rejected) for state in list_states(term.home.saves))
+
+
+async def test_a_plans_question_is_asked_again_with_its_corrected_answer(term):
+    await term.play("join Ana; go_to_part 1; answer Ana 1; reveal 0; correct 0 1; ask_again 0; answer Ana 1")
+    await term.home.teach("POST", "/next", key=(await term.home.teach("GET", ""))["next"]["key"])
+    assert (await term.home.do("Ana", "GET", "/class/me"))["question"]["right"] == 1
