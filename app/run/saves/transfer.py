@@ -25,6 +25,7 @@ from app.run.saves.states import has_later_state, list_states, read_run
 from app.run.tag import NO_LINK, NOTES, put_tag, read_highlight, read_tag
 from app.run.work import has_commands
 from chain.errors import ChainroomError
+from chain.replay import read
 
 Side = Literal["here", "file"]
 """One of the two copies of a class in an import."""
@@ -76,9 +77,10 @@ def _list_present_runs(saves: Saves, record: ClassRecord) -> list[SaveDocument]:
 def _mark_own_runs(saves: Saves, arriving: SaveDocument) -> None:
     """Record where a class's runs end on this computer, before a save with the same id arrives. Raises StorageError."""
     try:
-        class_id = read_tag(arriving).class_id
+        read(arriving)
     except ChainroomError:  # a run that can't be read is never continued
         return
+    class_id = read_tag(arriving).class_id
     if find_record(saves, class_id) is None:
         return
     save_killed(saves)
