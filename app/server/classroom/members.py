@@ -158,7 +158,8 @@ class Members:
         users = self._list_users(device)
         if named := [student for student in users if are_confusable(name, student.name)]:
             # Look-alikes that an earlier release has let in may share a device, so the exact name comes first.
-            return max(named, key=lambda student: (student.is_enrolled, student.name == name, student.seated_ms))
+            # Of two namesakes from merged copies, only the one with a seat can sign in.
+            return max(named, key=lambda one: (one.is_enrolled, one.name == name, one.node is not None, one.seated_ms))
         if name and self._controls.naming != "generated":
             return None
         return next((student for student in users if student.node is not None), None)  # the response was lost
