@@ -4,7 +4,10 @@ All glyphs are one cell wide in every terminal (no emoji, no CJK). For terminals
 converts the rendered rows, so widgets need only one way to draw.
 """
 
+import re
+import unicodedata
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import Final
 
 HEADS: Final = "●◆■▲▼★"
@@ -39,22 +42,45 @@ _STAND_INS: Final = {
     "░▒▓": ".:#", "━─┄┈╌═╍": "-------", "┃│┆┊║╎": "||::|:", "┏┓┗┛┣┫┳┻╋┌┐└┘├┤┬┴┼╭╮╰╯": "+" * 22,
     "╴╶╸╺": "----", "╷╵╻╹": "||||", "…·•∙×′◔⋮": "....x'o:", "→←↑↓↵": "><^v<", "✓✔✗✖": "vvxx", "≥≤−≈": "><-~",
     "◇": "+", "╱": "/", "▷◈◷": "!QT",
-    "▾“”": 'v""',
+    "▾“”„«»": 'v"""""', "‘’‚": "'''", "–—‥": "--.", "▔◼☐": "_#o", "↺↻⇢": "<>>", "⌈⌉⌊⌋⟨⟩": "[][]<>",
+    "±÷√≠≡°§": "~/V#=oS", "£€¥": "LEY", "μΣαβγελπστ": "uSabgelpst", "øłđı": "oldi",
+    "▽△▴◁⭘": "v^^<o",
 }  # fmt: skip
 
 
 def _build_table() -> dict[int, str]:
     pairs = {ord(fancy): plain for key, value in _STAND_INS.items() for fancy, plain in zip(key, value, strict=True)}
     density = " .':;+*%#"
-    return pairs | {0x2800 + bits: density[bits.bit_count()] for bits in range(256)}
+    braille = {0x2800 + bits: density[bits.bit_count()] for bits in range(256)}
+    lines = dict.fromkeys(range(0x2500, 0x2580), "+")  # Textual draws its borders with these two Unicode blocks
+    blocks = dict.fromkeys(range(0x2580, 0x25A0), "#")
+    return lines | blocks | braille | pairs
 
 
 _TABLE: Final = _build_table()
+_POWER: Final = re.compile("([⁰¹²³⁴⁵⁶⁷⁸⁹⁻]+) ?")
 
 
 def to_ascii(text: str) -> str:
-    """Replace each glyph by one ASCII character. Unknown characters become ``?``."""
-    return text if text.isascii() else text.translate(_TABLE).encode("ascii", "replace").decode("ascii")
+    """Replace each glyph by one ASCII character, and mark exponents with ``^``. Unknown characters become ``?``."""
+    if text.isascii():
+        return text
+    plain = _POWER.sub(_write_power, text).translate(_TABLE)
+    plain = "".join(plain.rsplit(" ", len(plain) - len(text)))[: len(text)]  # rows must keep their width
+    return plain if plain.isascii() else "".join(map(_simplify, plain))
+
+
+def _write_power(found: re.Match[str]) -> str:
+    """Keep 10⁹ from reading as 109. The caret needs a cell, so it takes that of a following space."""
+    return "^" + unicodedata.normalize("NFKD", found[1])
+
+
+@lru_cache(1024)
+def _simplify(character: str) -> str:
+    """Return a letter without its accent, a raised or lowered character as a plain one, or else ``?``."""
+    parts = (part for part in unicodedata.normalize("NFKD", character) if not unicodedata.combining(part))
+    plain = "".join(parts).translate(_TABLE)
+    return plain if len(plain) == 1 and plain.isascii() else "?"
 
 
 def get_sparkline(values: Sequence[float], width: int | None = None) -> str:

@@ -50,7 +50,12 @@ def test_every_glyph_is_one_cell_wide_and_has_an_ascii_fallback() -> None:
 
 
 def test_braille_is_converted_to_ascii_by_density() -> None:
-    assert glyphs.to_ascii("⠀⠁⣿é") == " .#?"
+    assert glyphs.to_ascii("⠀⠁⣿") == " .#"
+
+
+def test_ascii_drops_accents_and_keeps_exponents_apart() -> None:
+    assert glyphs.to_ascii("São 5 µs 10⁻⁹ CR 人") == "Sao 5 us 10^-9CR ?"
+    assert glyphs.to_ascii("up to 2⁶⁴. ") == "up to 2^64."
 
 
 def test_draws_sparklines_and_bars() -> None:
