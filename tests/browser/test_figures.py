@@ -93,6 +93,20 @@ async def test_the_label_of_an_arrow_between_two_lanes_covers_no_card(bridge: Br
     assert edges == sorted(edges)
 
 
+async def test_a_long_script_follows_its_cursor_on_a_small_phone(bridge: Bridge) -> None:
+    page = bridge.page
+    await page.set_viewport_size({"width": 360, "height": 640})
+    await bridge.open("script")
+    async for moment in Player(page, bridge).play(find_lesson("script")):
+        if moment.startswith("4-") and await page.locator(".code-caret").count():
+            break
+    for _ in range(4):
+        count = await page.locator(".code-word").count()
+        await page.locator(".code-key", has_text="CHECKSIG").first.click()
+        await expect(page.locator(".code-word")).to_have_count(count + 1)
+        await expect(page.locator(".code-caret")).to_be_in_viewport(ratio=0.9)
+
+
 async def test_a_keyboard_finishes_a_lesson(bridge: Bridge, page: Page) -> None:
     typist = Typist(page, bridge)
     async for moment in typist.play_step(find_lesson("sample"), 1):

@@ -87,7 +87,7 @@ def test_an_order_lights_the_line_of_its_party():
 @pytest.mark.parametrize(("customer", "negative"), [("A", set()), ("E", {"GH"}), ("G", {"H"})])
 def test_only_customers_near_a_negative_entry_are_shown_a_negative_sum(customer, negative):
     run = open_step("reserves", "negative")
-    touch(run, "minus", "40")
+    touch(run, "minus", str(get_figure(run).controls[0].stops.index("40")))
     touch(run, customer)
     figure = get_figure(run)
     assert {node.id for level in figure.levels for node in level if node.state == "broken"} == negative

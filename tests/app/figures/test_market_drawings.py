@@ -74,6 +74,8 @@ def test_a_week_liquidates_on_the_first_day_below_the_line(debt):
     assert below == next(day for day in ridden.curve if day.is_in_zone)
     assert ridden.limit.stock.kept == pytest.approx(10 - measure("tokens('GOLD', '1-of-liquidator')"))
     assert "✕" in read(draw(chart, ridden))
+    count = sum(day.is_in_zone for day in ridden.curve)
+    assert (f"In {count} liquidations" in ridden.sentence) == (count > 1)
 
 
 def test_the_strokes_below_the_line_are_those_that_the_goal_counts():

@@ -170,4 +170,6 @@ class _Week(NamedTuple):
             repaid = format_tokens(loan.lent, first.debt - last.debt)
             seized = format_tokens(loan.pledged, first.collateral - last.collateral)
             sentence = f"A stranger has repaid {repaid} of your debt, and taken {seized} for that."
+            if count > 1:
+                sentence = f"In {count} liquidations, a stranger has repaid {repaid} of your debt and taken {seized}."
         return Caption(sentence, (f"liquidations={count}",))

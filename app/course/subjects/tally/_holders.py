@@ -44,11 +44,21 @@ def weigh(roster: Roster, moment: Moment, seen_by: str = "") -> tuple[dict[str, 
     nodes = probe.read_nodes(roster.nodes)
     if roster.weight == "one":
         return dict.fromkeys(map(_name, nodes), 1), roster.unit or "nodes"
-    block = probe.head
-    if seen_by and probe.world.network.links.is_online(probe.read_node(seen_by), probe.at_us):
-        block = get_node_tip(probe.world, probe.read_node(seen_by), probe.at_us)
+    block = _find_tip(probe, seen_by) if seen_by else probe.head
     amounts, unit = _weigh_nodes(probe, block.get_ancestor(0) if roster.weight == "genesis" else block)
     return {_name(node): amounts.get(node, 0) for node in nodes}, roster.unit or unit
+
+
+def _find_tip(probe: Probe, seen_by: str) -> BlockRecord:
+    """Return the end of a running node's chain. A block that is merely on its way there makes no second chain."""
+    node = probe.read_node(seen_by)
+    links = probe.world.network.links
+    if not links.is_online(node, probe.at_us):
+        return probe.head
+    tip = get_node_tip(probe.world, node, probe.at_us)
+    groups = links.compute_groups(probe.at_us)
+    is_on_its_way = probe.head.parent is tip and groups[node] == groups[probe.head.origin]
+    return probe.head if is_on_its_way else tip
 
 
 def _weigh_nodes(probe: Probe, block: BlockRecord) -> tuple[dict[int, float], str]:

@@ -230,7 +230,9 @@ class Subject(BaseSubject, frozen=True):
 
     def _describe(self, survey: Survey, stop: int, loss: float, band: Band | None) -> Caption:
         average = survey.trials[stop].average
-        sentence = f"You lose {self._format_loss(loss)} this time."
+        price = survey.trials[stop].price
+        included = f", including {self._format_loss(price)} ({self.price_cause})" if price else ""
+        sentence = f"You lose {self._format_loss(loss)} this time{included}."
         if _format(average) != _format(loss):
             sentence += f" That is partly luck: on average, you lose {self._format_loss(average)}."
         tags = [f"average={round(average)}"]

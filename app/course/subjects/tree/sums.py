@@ -63,6 +63,7 @@ class Subject(BaseSubject, frozen=True):
     def _build_proof(self, moment: Moment, books: "_List") -> TreeFigure:
         viewer = moment.entries.get(VIEWER, books.customers[0])
         ruler, drag = build_ruler(moment, self.drag)
+        drag = replace(drag, value=drag.most - drag.value, stops=drag.stops[::-1])  # the entry is the negated input
         text = _format(books.listed[self.fake])
         picks = [
             Pick(id=name, label=f"Show the proof of {name}", sets={VIEWER: name}, is_on=name == viewer)
@@ -76,7 +77,7 @@ class Subject(BaseSubject, frozen=True):
             focus=drag.id,
             levels=books.build_levels([viewer], proof, []),
             climbs=True,
-            ruler=replace(ruler, text=text),
+            ruler=replace(ruler, text=text, position=drag.value),
         )
 
     def _build_alarms(self, moment: Moment, books: "_List") -> TreeFigure:

@@ -15,6 +15,7 @@ const rendered = new WeakMap();
 
 /**
  * Describe an element. `props` are attributes, handlers such as `onclick`, and a `key` that identifies it in a list.
+ * An element with `reveal` scrolls into view whenever that value changes.
  * @param {string} tag
  * @param {Record<string, any> | null} [props]
  * @param {Child[]} children
@@ -120,6 +121,7 @@ function setProperty(node, name, value) {
   if (name.startsWith("on")) node[name] = value ?? null;
   else if (name === "checked")
     node.checked = Boolean(value); // the attribute has no effect after a click
+  else if (name === "reveal") requestAnimationFrame(() => node.scrollIntoView({ block: "nearest" }));
   else if (name === "value") setValue(node, value ?? "");
   else if (name.startsWith("aria-") && !isMissing) node.setAttribute(name, String(value));
   else if (isMissing || value === false) node.removeAttribute(name);

@@ -85,7 +85,8 @@ function Words(/** @type {Script} */ script, /** @type {Hands} */ hands) {
   const words = script.words.map(({ id, label, state }) =>
     Verbatim([Mark(state), label], { key: id, class: `code-word state-${state}` }),
   );
-  if (script.caret !== null) words.splice(script.caret, 0, h("i", { key: "caret", class: "code-caret" }));
+  const caret = h("i", { key: "caret", class: "code-caret", reveal: `${script.caret} of ${words.length}` });
+  if (script.caret !== null) words.splice(script.caret, 0, caret);
   return Part(
     hands,
     script,
