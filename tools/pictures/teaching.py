@@ -7,12 +7,13 @@ import shutil
 import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final
 from urllib.parse import urljoin
 
-from playwright.async_api import Page, async_playwright
+from playwright.async_api import Page, Route, async_playwright
 
 from app.course.homework.links import read_set
 from app.course.syllabus import list_exams
@@ -20,6 +21,8 @@ from tests.app.course.homework.homework_files import pack, play_homework
 from tests.browser.host import serve_folder
 from tests.conftest import CHROMIUM, PATIENCE_MS, QUIET
 
+SCHOOL: Final = "https://school.example"
+"""The address that the pictures show. No request goes there: the pages are served on this computer."""
 WIDTH: Final = 1100
 HEIGHT: Final = 760
 STUDENTS: Final = ("Ana Ruiz", "Ben Okafor", "Kim Lee")
@@ -35,7 +38,10 @@ async def _open_page() -> AsyncIterator[Page]:
     async with async_playwright() as playwright:
         browser = await playwright.chromium.launch(executable_path=chromium, args=QUIET)
         page = await browser.new_page(
-            viewport={"width": WIDTH, "height": HEIGHT}, color_scheme="dark", reduced_motion="reduce"
+            viewport={"width": WIDTH, "height": HEIGHT},
+            color_scheme="dark",
+            reduced_motion="reduce",
+            service_workers="block",
         )
         page.set_default_timeout(PATIENCE_MS)
         yield page
@@ -44,7 +50,7 @@ async def _open_page() -> AsyncIterator[Page]:
 @asynccontextmanager
 async def _serve_class() -> AsyncIterator[tuple[str, str]]:
     """Serve a new class on this computer only. Yield the teacher's link and the code for joining."""
-    command = ("-m", "app", "serve", "--class", "--address", "127.0.0.1", "--port", "0")
+    command = ("-m", "app", "serve", "--class", "--address", "127.0.0.1", "--port", "0", "--public-url", SCHOOL)
     with TemporaryDirectory() as home:
         server = await asyncio.create_subprocess_exec(
             sys.executable,
@@ -66,10 +72,11 @@ async def _read_invitation(output: asyncio.StreamReader) -> tuple[str, str]:
     printed = ""
     async for line in output:
         printed += line.decode()
+        local = re.search(r"Listening on \S+:(\d+)", printed)
         link = re.search(r"private\): (\S+)", printed)
         code = re.search(r"with the code (\w+)", printed)
-        if link and code:
-            return link[1], code[1]
+        if local and link and code:
+            return link[1].replace(SCHOOL, f"http://127.0.0.1:{local[1]}"), code[1]
     raise SystemExit(f"The server did not start:\n{printed}")
 
 
@@ -92,11 +99,16 @@ def _do_homework(link: str, mistakes: int) -> bytes:
     return pack({f"{name}.json": play_homework(student, name, is_careless=name in wrong) for name in (LESSON, *tasks)})
 
 
+async def _answer_locally(local_url: str, route: Route) -> None:
+    await route.fulfill(response=await route.fetch(url=route.request.url.replace(f"{SCHOOL}/", local_url)))
+
+
 async def take_desk(site: Path) -> bytes:
     """Show the desk after it has marked the homework of two of three students."""
     with serve_folder(site) as host:
         async with _open_page() as page:
-            await page.goto(f"{host.url}#desk={LESSON},{EXAM}")
+            await page.context.route(f"{SCHOOL}/**", partial(_answer_locally, host.url))
+            await page.goto(f"{SCHOOL}/#desk={LESSON},{EXAM}")
             await page.get_by_label("Or paste the names").fill("\n".join(STUDENTS))
             await page.get_by_role("button", name="Make the links").click()
             link = await page.locator("#class-link code").inner_text()

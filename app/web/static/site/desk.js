@@ -185,14 +185,14 @@ function HandIns({ progress: { graded, files, share, unjudged }, problems }) {
     "desk-files",
     4,
     "Add the hand-ins",
-    files > 0 && (isGrading ? "Grading…" : `${plural(files, "file")} read`),
+    files > 0 && (isGrading ? "Grading…" : `${plural(files, "lesson or task", "lessons and tasks")} read`),
     DropZone(
       takeHandIns,
       h("p", null, "Drop files, folders or your platform's zip file here. You can add more later."),
       FileButton("desk-hand-ins", "Choose files…", takeHandIns, { multiple: true }),
     ),
     isGrading && h("progress", { "aria-label": "Graded files", max: files, value: graded + share }),
-    isGrading && h("p", { class: "weak" }, `${graded} of ${files} files replayed.`),
+    isGrading && h("p", { class: "weak" }, `${graded} of ${files} lessons and tasks replayed.`),
     isGrading &&
       h(
         "div",
