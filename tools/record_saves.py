@@ -107,7 +107,7 @@ STORIES: dict[str, tuple[str, str, int, str, Script, tuple[str, ...]]] = {
         "classroom", 3, "40m", [("30s", attack("selfish-mining"))], ("consensus.grind_hashes=16", "view.speed=50"),
     ),
     "slashed": (
-        "A validator signs two blocks where it may sign one. The others prove it, and it loses stake.",
+        "A validator signs two different blocks for the same turn. The others prove it, and it loses stake.",
         "classroom-pos", 3, "4m", [("1m", attack("equivocation"))], ("view.speed=5",),
     ),
     "censored": (

@@ -47,6 +47,7 @@ class Metric(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """What has broken down if it makes a grade F."""
     without_quorum: dict[str, dict[str, str]] = {}
     """Other words for protocols with a quorum, by whether ``blocks`` or ``finality`` stop without it."""
+    finding_for_one: str = ""
 
 
 Value = float | str

@@ -144,6 +144,6 @@ def _test(view: BlockWindow, name: str, rule: dict[str, Any], closes: Array, val
     result = 100 * (worth / STAKE - 1)
     hold = 100 * (held / STAKE - 1)
     noun = "trade" if trades == 1 else "trades"
-    summary = f"{trades} {noun} brought {result:+.1f} %, buying and holding {hold:+.1f} %."
+    summary = f"{trades} {noun} returned {result:+.1f} %, compared with {hold:+.1f} % for buying and holding."
     summary = f"{summary} One run proves nothing." if result > max(0, hold) else f"Worthless here: {summary}"
     return Signal(*about, trades, result, hold, summary if trades else "It never led to a trade.", is_tested=True)

@@ -27,7 +27,7 @@ from chain.simulation.halts import (
 from chain.simulation.joining import Joining
 from chain.simulation.report import compute_blocks, compute_energy_kwh, compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
-from chain.units import NEVER, SECOND, TimeUs, format_time
+from chain.units import NEVER, SECOND, Span, TimeUs
 
 SLICE_EVENTS = 2_000
 MEANINGS = {
@@ -128,7 +128,10 @@ def describe_refusals(simulation: Simulation) -> list[str]:
     """Return a sentence for each event of its scenario that a run has refused."""
     protocol = simulation.world.consensus.name
     refused = (record for record in simulation.history.records if record.kind == "refused-command")
-    return [f"{protocol} ran without the event at {format_time(record.time_us)}: {record.detail}" for record in refused]
+    return [
+        f"the event at {Span(record.time_us)} was skipped under {protocol} because {record.reason}"
+        for record in refused
+    ]
 
 
 def check_protocols(protocols: Sequence[str]) -> None:

@@ -38,7 +38,7 @@ def _describe_cartel(world: World, _: c.TurnByzantine, since_us: TimeUs, at_us: 
     blocks = [record.block for record in branch if record.published_us > since_us]
     empty = sum(not block.transactions for block in blocks) / (len(blocks) or 1)
     longer = f"{1 / (1 - share):.1f} times as long" if share < 1 else "forever"
-    text = f"No payment gets into the blocks of {plural(len(members), 'node')} with {100 * share:.0f} % of the power."
+    text = f"All payments are being censored by {plural(len(members), 'node')} with {100 * share:.0f} % of the power."
     text += f" So far, {100 * empty:.0f} % of the blocks are empty; in theory, people wait {longer}."
     text += " No rule forbids this."
     return AttackStatus(text, empty > 0.5, censors=tuple(members))

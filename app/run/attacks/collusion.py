@@ -26,7 +26,10 @@ def _describe_collusion(world: World, command: c.Collude, since_us: TimeUs, at_u
     if conflict is None:
         return AttackStatus(f"{text} No two final blocks conflict.", is_over=is_over)
     names = f"{name_node(world, conflict.node)} and {name_node(world, conflict.other)}"
-    text += f" {names} made different blocks #{conflict.height} final. The protocol has no defence against so many."
+    text += (
+        f" {names} finalised different blocks at height {conflict.height}. The protocol can't tolerate this many "
+        "attackers."
+    )
     return AttackStatus(text, has_succeeded=True, is_over=is_over)
 
 

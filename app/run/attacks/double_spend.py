@@ -29,13 +29,14 @@ HOPELESS: Final = 0.001
 """Chance to catch up below which an attacker is too far behind."""
 
 _PAYMENT: Final = "{Thief} pays {victim} {coins} coins."
-_LOSS: Final = "just without this payment. {Victim} has handed over the goods, but the {coins} coins are gone."
+_LOSS: Final = "that leaves out this payment. {Victim} has handed over the goods, but the {coins} coins are gone."
 _SENTENCES: Final = {
-    PurchasePhase.WAITING: ("{Victim} waits for {needed} and sees {seen}."),
+    PurchasePhase.WAITING: ("{Victim} is waiting for {needed} and has seen {seen}."),
     PurchasePhase.DELIVERED: "{Victim} sees {needed} and hands over the goods.",
     PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, and keeps the goods.",
-    PurchasePhase.REVERSED_BY_THIEF: "{Thief}, with {share} % of the computing power, shows a longer chain, " + _LOSS,
-    PurchasePhase.REVERSED_BY_NETWORK: "The others' chain is longer, " + _LOSS,
+    PurchasePhase.REVERSED_BY_THIEF: "{Thief}, who has {share} % of the computing power, reveals a longer chain "
+    + _LOSS,
+    PurchasePhase.REVERSED_BY_NETWORK: "The other miners have built a longer chain " + _LOSS,
     PurchasePhase.FOOLED: (
         "{Victim} has handed over the goods, and still sees only {the_thief}'s chain. "
         "On everyone else's, the {coins} coins are gone."
@@ -44,7 +45,8 @@ _SENTENCES: Final = {
         "{Thief} was unlucky: the chain with the payment became the longest. {Victim} keeps the {coins} coins."
     ),
     PurchasePhase.GIVEN_UP: (
-        "{Thief} gives up, far behind. {Victim} keeps the {coins} coins. In theory, {chance:.3g} % succeed."
+        "{Thief} is far behind and gives up. {Victim} keeps the {coins} coins. In theory, {chance:.3g} % of attempts "
+        "succeed."
     ),
 }
 
@@ -151,7 +153,7 @@ def _describe_plan(purchase: Purchase, names: dict[str, str]) -> str:
     if command.eclipse_us and command.honest_peers:
         return f"{names['Thief']} spends the coins elsewhere, too, but the node still has an honest peer."
     if command.eclipse_us:
-        return f"{names['Victim']}'s node only hears {names['the_thief']}, who spends the coins elsewhere."
+        return f"{names['Victim']}'s node hears only from {names['the_thief']}, who spends the coins elsewhere."
     score = f"{plural(purchase.count_secret_blocks(), 'block')} against {_count_public_blocks(purchase)}"
     if _is_hopeless(purchase):
         return f"{names['Thief']}'s secret chain is too far behind to win: {score}."
@@ -163,7 +165,7 @@ ATTACK: Final = Attack(
     title="Take a payment back",
     summary=f"A miner with {MAJORITY} % of the computing power undoes a payment: a 51 % attack.",
     scenario="attack-double-spend",
-    defence=f"there is none against a majority: a shop that waits {PATIENCE} times as long is only robbed later",
+    defence=f"nothing stops a majority: waiting {PATIENCE} times as long only delays the theft",
     earlier_defence=f"the attacker has only {EARLIER_MINORITY} % of the computing power",
     begins="double-spend",
     blocks=25,

@@ -62,7 +62,7 @@ def _is_suitable(world: World, victim: int) -> bool:
 ATTACK: Final = Attack(
     name="eclipse",
     title="Surround a merchant",
-    summary="A miner shows a merchant a false chain, and pays there: an eclipse attack.",
+    summary="In an eclipse attack, a miner isolates a merchant and pays on a false chain.",
     scenario="attack-eclipse",
     defence="the merchant's node keeps one honest peer",
     earlier_defence=f"the merchant waits for {EARLIER_BLOCKS} confirmations, and the eclipse ends sooner",

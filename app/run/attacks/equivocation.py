@@ -31,7 +31,7 @@ def _describe_equivocation(world: World, command: c.TurnByzantine, since_us: Tim
     is_punished = any(event.kind in ("slashed", "voted out") for event in events)
     recent = (fork for fork in find_forks(world) if since_us <= fork.time_us <= at_us)
     forks = sum(fork.first.origin == fork.rival.origin == command.node for fork in recent)
-    text = f"{name} signs two blocks where it may sign one, so it is unclear which one counts."
+    text = f"{name} signs two blocks for the same turn, so it is unclear which one counts."
     if get_presentation(world).unpunished:
         text += " The protocol has no penalty for this."
     return AttackStatus(" ".join((text, *(f"{event.text}." for event in events[-1:]))), forks > 0 and not is_punished)
@@ -40,7 +40,7 @@ def _describe_equivocation(world: World, command: c.TurnByzantine, since_us: Tim
 ATTACK: Final = Attack(
     name="equivocation",
     title="Sign two blocks",
-    summary="A validator signs two blocks where it may sign one.",
+    summary="A validator signs two different blocks for the same turn.",
     scenario="traitors",
     defence="under Clique, the other signers vote it out",
     begins="equivocating",

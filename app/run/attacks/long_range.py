@@ -49,19 +49,19 @@ def _describe_newcomer(world: World, command: c.LongRange, fault: ActiveFault, a
     if _has_joined(world, newcomer, earlier, fault.since_us):
         is_fooled = newcomer in find_strays(world, TimeUs(fault.since_us - 1))
         history = "the false history" if is_fooled else "the real history"
-        text = f"{name} has joined after an earlier attack, and keeps {history}, with or without a checkpoint."
+        text = f"{name} joined after an earlier attack and keeps {history}, with or without a checkpoint."
         return AttackStatus(f"{text} Begin a new run to try again.", has_succeeded=is_fooled, is_over=True)
     if at_us < min(joining_us, fault.until_us):
         sellers = plural(len(fault.nodes), "validator")
         sale = "have left, and sold their old keys" if earlier else "withdraw their stake and sell their old keys"
-        return AttackStatus(f"{sellers} {sale}. {name} is off, and joins later.")
+        return AttackStatus(f"{sellers} {sale}. {name} is offline and will join later.")
     if fault.until_us <= joining_us:
         return AttackStatus("The attack was ended before the old keys were used.", is_over=True)
     strays = find_strays(world, at_us)
     others = sum(node != newcomer for node in strays)
     stayed = f"So do {others} other nodes." if others else "Nodes that stayed online ignore it."
     if newcomer in strays:
-        text = f"The old keys have signed a second history. The newcomer {name} takes it for the real one. {stayed}"
+        text = f"The old keys have signed a second history. The newcomer {name} mistakes it for the real one. {stayed}"
         return AttackStatus(text, has_succeeded=True)
     checkpoint = ", and checks it against its trusted checkpoint" if command.checkpoint else ""
     return AttackStatus(f"The newcomer {name} asks the attacker for the history{checkpoint}. It has not been fooled.")
@@ -79,10 +79,10 @@ def _describe_producers(world: World, fault: ActiveFault, at_us: TimeUs) -> Atta
         return AttackStatus(f"{left} have left and sold their old keys. Their turns to make a block stay empty.")
     real = [record for record in world.tree.records if fault.since_us < record.published_us < fault.until_us]
     lost = sum(not is_ancestor(world, block, world.get_canonical(at_us)) for block in real)
-    text = "The buyer of the old keys signs a second history, in which they never left."
+    text = "The buyer of the old keys signs a second history, in which the sellers never left."
     if 2 * lost <= len(real):
         return AttackStatus(f"{text} It is shorter, so no node accepts it.")
-    text += f" It is longer, and too few had stayed to make a block final: {lost} blocks are undone."
+    text += f" It is longer, and too few validators remained to finalise a block, so {lost} blocks are undone."
     return AttackStatus(text, has_succeeded=True)
 
 

@@ -27,24 +27,28 @@ def _build_selfish(world: World, is_defended: bool) -> list[c.Command]:
 def _describe_selfish(world: World, command: c.TurnByzantine, since_us: TimeUs, at_us: TimeUs) -> AttackStatus:
     node = command.node
     share = get_share(world, command.node, since_us)
-    text = f"{name_node(world, node)} hides new blocks, so others work in vain. "
+    text = f"{name_node(world, node)} hides new blocks, so other miners waste their work. "
     text += f"This node has {100 * share:.0f} % of the hash rate"
     head = world.get_canonical(at_us)
     blocks = head.height - world.get_canonical(since_us).height
     if blocks < SIGNIFICANT_BLOCKS:
-        return AttackStatus(f"{text}. After {SIGNIFICANT_BLOCKS} blocks, we see what it earns: {blocks} mined so far.")
+        return AttackStatus(
+            f"{text}. Its earnings are shown after {SIGNIFICANT_BLOCKS} blocks ({blocks} mined so far)."
+        )
     earned = compute_reward_shares(world, at_us, since_us).get(node, 0.0)
     text += f" and earns {100 * earned:.0f} % of the rewards"
     expected = compute_revenue_share(share, 0) if share < 0.5 else 1  # the formula ends at one half
     if (earned > share) != (expected > share):  # with some seeds for an hour
-        text += f" so far. That is chance: over a longer time, it earns about {100 * expected:.0f} %"
+        text += f" so far. That is due to chance: in the long run, it earns about {100 * expected:.0f} %"
     return AttackStatus(f"{text}.", earned > share)
 
 
 ATTACK: Final = Attack(
     name="selfish-mining",
     title="Mine selfishly",
-    summary="A pool hides its blocks, so that others work in vain. Above a third, nothing here stops it.",
+    summary=(
+        "A pool hides its blocks to waste others' work. With over a third of the hash rate, no defence here stops it."
+    ),
     scenario="attack-selfish-mining",
     earlier_defence=f"the pool has only {EARLIER_SMALL_POOL} % of the hash rate",
     begins="selfish",

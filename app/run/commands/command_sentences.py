@@ -27,14 +27,14 @@ ENDINGS: Final[dict[type[c.FaultCommand], str]] = {
     c.Stop: "{where} {is} running again",
     c.Crash: "{where} {is} running again",
     c.OldKeys: "The old keys of {where} sign a second history, in which they never left",
-    c.Collude: "{where} stopped colluding, and the two groups hear each other again",
+    c.Collude: "{where} stopped colluding, and the two groups can communicate again",
     c.LongRange: "The newcomer can reach the other nodes now",
     c.Lag: "{where} {is} no longer delayed",
     c.Loss: "{where} stopped losing messages",
-    c.ClockSkew: "The clocks of {where} are right again",
+    c.ClockSkew: "The clocks of {where} are correct again",
     c.Eclipse: "{where} {is} free of the attackers",
-    c.Churn: "{where} stopped coming and going",
-    c.Traffic: "People pay each other as often as before",
+    c.Churn: "{where} stopped disconnecting and reconnecting",
+    c.Traffic: "Payment traffic is back to its previous level",
 }
 """When a fault ends. Others are told with their ``ENDING``."""
 
@@ -87,9 +87,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Set the hash rate of {node} to {hashes} per second",
     ),
     c.SetPayee: Sentences(
-        "{who} had {node} pay its blocks to {account}",
-        "{node} now pays its blocks to {account}",
-        "Have {node} pay its blocks to {account}",
+        "{who} had {node} pay its block rewards to {account}",
+        "{node} now pays its block rewards to {account}",
+        "Have {node} pay its block rewards to {account}",
     ),
     c.ProposeSigner: Sentences(
         "{who} had {node} vote to add {other} as a signer",
@@ -132,8 +132,8 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Have {node} try to spend {coins} twice",
     ),
     c.Redraw: Sentences(
-        "{who} rolled the dice anew, so the run continues differently",
-        "The dice were rolled anew, so the run continues differently",
+        "{who} rerolled the dice, so the run continues differently",
+        "The dice were rerolled, so the run continues differently",
         "Roll the dice anew",
     ),
     c.SetTraffic: _TRAFFIC,
@@ -204,8 +204,8 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
     ),
     c.Stop: Sentences("{who} switched off {where}", "{where} {was} switched off", "Switch off {where}"),
     c.Crash: Sentences(
-        "{who} crashed {where}, and the payments in memory are lost",
-        "{where} crashed, and the payments in memory are lost",
+        "{who} crashed {where}, and the payments in memory were lost",
+        "{where} crashed, and the payments in memory were lost",
         "Crash {where}",
     ),
     c.OldKeys: Sentences(
@@ -214,8 +214,8 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Have {where} leave and sell the old keys",
     ),
     c.Collude: Sentences(
-        "{who} had {where} keep the honest nodes in two groups, and vote with both",
-        "{where} began to keep the honest nodes in two groups, and to vote with both",
+        "{who} had {where} split the honest nodes into two groups and vote with both",
+        "{where} split the honest nodes into two groups and began voting with both",
         "Have {where} collude",
     ),
     c.LongRange: Sentences(
@@ -243,7 +243,11 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Attackers surrounded {where}",
         "Have attackers surround {where}",
     ),
-    c.Churn: Sentences("{who} made {where} come and go", "{where} began to come and go", "Make {where} come and go"),
+    c.Churn: Sentences(
+        "{who} made {where} disconnect and reconnect repeatedly",
+        "{where} began to disconnect and reconnect repeatedly",
+        "Make {where} come and go",
+    ),
     c.Traffic: _TRAFFIC,
     c.BlockSize: Sentences(
         "{who} set the block size limit of {where} to {percent} %",

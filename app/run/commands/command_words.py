@@ -167,7 +167,7 @@ def _describe_transaction(session: Session, index: int, view: TransactionView) -
     sentences = [to_sentence(describe_deed(view, holders, who))]
     if left := view.left_block:
         node = name_own_node(view, is_yours=is_yours)
-        sentences.append(f"Block {number_block(view, left)} had it, but {node} has left that block.")
+        sentences.append(f"It was in block {number_block(view, left)}, but {node} has abandoned that block.")
     if view.block is None:
         sentences.append(describe_difference(view, is_yours=is_yours))
     elif not view.has_failed or view.side or left:
@@ -211,7 +211,9 @@ def _describe_ending(world: World, number: int) -> str:
         is_alike = ENDINGS.get(type(other.command)) == ENDINGS[type(fault)]
         overlaps = isinstance(fault, c.Partition) or not ended.nodes or {*ended.nodes} & {*other.nodes}
         if is_alike and overlaps and other.since_us < ended.until_us < other.until_us:
-            return f"One fault has ended, but another goes on. {to_sentence(describe_fault(other.command, name))}"
+            return (
+                f"One fault has ended, but another is still active. {to_sentence(describe_fault(other.command, name))}"
+            )
     if isinstance(fault, c.Partition) and is_link(fault.where):
         return to_sentence(f"{name_location(fault.where, name)} are open again")
     if type(fault) not in ENDINGS:

@@ -45,7 +45,7 @@ VERBS: Final = {
     "eclipse": Verb("Surround", "attackers take over the links"),
     "churn": Verb("Let come and go"),
     "clock-skew": Verb("Set clocks wrong", synonyms="time"),
-    "block-size": Verb("Change the block size", "blocks get another size limit", "hard fork, soft fork"),
+    "block-size": Verb("Change the block size", "the block size limit changes", "hard fork, soft fork"),
     "collude": Verb("Let collude", "they vote for two rival blocks"),
     "old-keys": Verb("Sell old keys", "their sold keys sign a second history"),
     "long-range": Verb("Fool a newcomer", "it is shown a second history"),
@@ -111,5 +111,7 @@ def preview_fault(world: World, fault: Fault) -> str:
         return to_sentence(describe_fault(fault, name_nodes(world)))
     outcome = describe_sides(world, sides, has_heights=False)
     return (
-        f"Then: {outcome}" if len(sides) != 1 or isinstance(fault, Stop) else f"All still reach each other. {outcome}"
+        f"Then: {outcome}"
+        if len(sides) != 1 or isinstance(fault, Stop)
+        else (f"All nodes can still reach each other. {outcome}")
     )

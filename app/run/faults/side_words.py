@@ -38,15 +38,15 @@ _COURSES: Final[dict[Course, _Words]] = {
     "marginal": _Words(
         "stalls",
         "{who} can hardly finalise blocks with {held}.",
-        "That is so close that blocks hardly ever become final.",
+        "The margin is so narrow that blocks rarely become final.",
     ),
     "late": _Words(
         "not final", "{who} make{s} blocks with {held}, but finality is overdue.", "Even so, finality is overdue."
     ),
     "overdue": _Words(
-        "overdue", "{who} could go on with {held}, but blocks are overdue.", "Even so, blocks are overdue."
+        "overdue", "{who} could continue with {held}, but blocks are overdue.", "Even so, blocks are overdue."
     ),
-    "unknown": _Words("runs", "{who} run{s}{height}.", "The protocol doesn't say how many are needed."),
+    "unknown": _Words("runs", "{who} run{s}{height}.", "The protocol doesn't specify how many nodes it needs."),
 }
 
 

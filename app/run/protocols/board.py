@@ -107,7 +107,7 @@ class Board:
         self.title = title
         self.grid_rule = ""
         self.fields: list[NamedValue] = []
-        self.grid = Grid(empty="This protocol shows no votes or turns. The members have its blocks.")
+        self.grid = Grid(empty="This protocol has no votes or turns to show. See the list of members for its blocks.")
         self.votes: Votes | None = None
         self.side_notes: Sequence[str] = ()
         """For each side, a few words that only this protocol has, such as its leader."""

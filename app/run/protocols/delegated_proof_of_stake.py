@@ -263,13 +263,13 @@ BITSHARES: Final = Presentation(
         turn=("slot", "next"),
         progress=("proposed", "irreversible"),
     ),
-    suits=("open networks", "For open networks such as EOS, which leave the blocks to a few elected producers."),
+    suits=("open networks", "For open networks such as EOS, where a few elected producers make the blocks."),
     summary="rules of BitShares",
     role="candidate",
     producer="producer",
     seal="signed by the scheduled producer",
-    joining="The faucet stakes for {name}, as of the next count.",
-    leaving="{name} gets its stake back, as of the next count.",
+    joining="The faucet stakes for {name}, effective at the next vote count.",
+    leaving="{name} gets its stake back at the next vote count.",
     unpunished="there is no penalty unless voters elect others.",
     describe_weight=lambda record: (
         "irreversible, height",
@@ -319,15 +319,15 @@ EOS: Final = replace(
     final=("irreversible", "irreversible"),
     texts=f"""{BITSHARES.texts}
 final: consensus/finality
-More than two thirds of the producers have seen it proposed as irreversible. No other branch can get there while fewer
-than a third of them lie.
+More than two thirds of the producers have seen it proposed as irreversible. No other branch can become irreversible
+while fewer than a third of them lie.
 
 not final: consensus/finality
 Not irreversible yet: two thirds of the producers must confirm it, and then two thirds must build on that.
 
 irreversible: consensus/finality
-Each block says how many blocks before it its producer confirms. What more than two thirds of the producers have
-confirmed is proposed as irreversible. Once more than two thirds have seen that proposal, it is irreversible.
+Each block states how many earlier blocks its producer confirms. A block confirmed by more than two thirds of the
+producers is proposed as irreversible. Once more than two thirds have seen that proposal, it is irreversible.
 
 proposed: dpos/double-confirm
 More than two thirds of the producers have confirmed this block. It becomes irreversible once as many have built on

@@ -54,7 +54,7 @@ def describe_cost(world: World, record: BlockRecord, head: BlockRecord) -> str:
     if not rate:
         return f"To undo it, a rival chain needs more than {format_hashes(work)} of work."
     span = format_span(work * SECOND // rate)
-    return f"To undo it, a rival chain needs more work than all miners do in {span}."
+    return f"To undo it, a rival chain needs more work than all miners together do in {span}."
 
 
 def _get_running_rates(sides: Iterable[Side]) -> dict[int, int]:
@@ -137,12 +137,12 @@ def _draw_grid(board: Board, aside: list[BlockRecord], uncles: dict[bytes, int])
         who = f"{name_maker(board.world, record)} found block #{record.height}"
         entity = Entity("block", record.hash)
         if record.index not in stale:
-            return GridCell("■", "good", f"{who}; it is on the branch.", entity)
+            return GridCell("■", "good", f"{who}; it is part of this chain.", entity)
         if record.hash in uncles:
             return GridCell(
                 "◇", "accent", f"{who}; it went stale, and #{uncles[record.hash]} names it as an uncle.", entity
             )
-        return GridCell("□", "stale", f"{who}; it is off the branch.", entity)
+        return GridCell("□", "stale", f"{who}; it is not part of this chain.", entity)
 
     def build_cells(node: int) -> list[GridCell]:
         return [build_spot(record) if record.origin == node else NOTHING for record in shown]

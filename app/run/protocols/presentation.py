@@ -245,7 +245,7 @@ def _present_file(name: str) -> Presentation:
         title=name,
         short=name if len(name) <= SHORT_CELLS else f"{name[: SHORT_CELLS - 1]}…",
         brief="your own protocol",
-        suits=("your own", f"The protocol in your file {name}."),
+        suits=("your own", f"This protocol is defined in your file {name}."),
         texts=FILE_TEXTS,
         final=("as declared", "declared final"),
         beginning="There is no block yet.",

@@ -242,8 +242,8 @@ def _draw_steps(board: Board, step: int) -> None:
             words = f"{name} proposed #{record.height} in its step {shown_step}."
             return GridCell("■", "good", words, Entity("block", record.hash))
         if shown_step == step:
-            return GridCell("◌", "pending", f"{name} may propose in step {shown_step}, now.")
-        return GridCell("✕", "bad", f"Step {shown_step} of {name} stayed empty on this branch.")
+            return GridCell("◌", "pending", f"{name} may propose now, in step {shown_step}.")
+        return GridCell("✕", "bad", f"{name} has no block for step {shown_step} on this branch.")
 
     def build_cells(node: int) -> list[GridCell]:
         name = name_node(board.world, node)
@@ -313,7 +313,7 @@ A block is final once more than half of the signers (or two thirds, if the scena
 above it. A signer that switches branches counts on both, so a partition can undo it.
 
 members: aura/primary
-With N signers, each has every N-th step, whatever happens in the others.
+With N signers, each gets every N-th step, regardless of what happens in the other steps.
 """,
 )
 PRESENTATION: Final = replace(
@@ -355,6 +355,6 @@ At regular intervals, a block lists all signers and clears the pending votes, so
 without reading earlier blocks.
 
 members: clique/signer
-Votes of more than half of the signers add or drop a signer.
+Adding or dropping a signer takes votes from more than half of the signers.
 """,
 )

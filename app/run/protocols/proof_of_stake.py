@@ -317,7 +317,7 @@ def _build_proposal(at: _Epoch, slot: int) -> GridCell:
     name = at.board.list_nodes([node])
     entity = Entity("node", max(0, node))
     if slot < at.slot:
-        return GridCell(f"{name}✕", "bad", f"Slot {slot} stayed empty: no block of {name} was heard.", entity)
+        return GridCell(f"{name}✕", "bad", f"Slot {slot} stayed empty: no block was received from {name}.", entity)
     return GridCell(f"{name}◌", "pending" if slot == at.slot else "muted", f"{name} proposes in slot {slot}.", entity)
 
 
@@ -332,9 +332,9 @@ def _build_vote(board: Board, at: _Epoch, slot: int, index: int) -> GridCell:
     if heard:
         return GridCell(*_describe_vote(board, at, name, heard[0]), entity)
     if sent:
-        return GridCell(f"{name}◔", "pending", f"The vote of {name} is on its way to {board.viewer}.", entity)
+        return GridCell(f"{name}◔", "pending", f"{name}'s vote is on its way to {board.viewer}.", entity)
     if slot < at.slot:
-        return GridCell(f"{name}✕", "bad", f"No vote of {name} for slot {slot} was heard.", entity)
+        return GridCell(f"{name}✕", "bad", f"No vote was received from {name} for slot {slot}.", entity)
     return GridCell(f"{name}◌", "pending" if slot == at.slot else "muted", f"{name} votes in slot {slot}.", entity)
 
 
@@ -345,9 +345,9 @@ def _describe_vote(board: Board, at: _Epoch, name: str, record: MessageRecord) -
     said = f"{name} voted for head {describe_block(head) if head else '(unknown)'}, link epoch {vote.source.epoch} → "
     said += f"{vote.target.epoch}; heard {delay} into the slot."
     if vote.target.block != at.state.get_root(at.first):
-        return f"{name}◆", "warning", f"{said} This branch has another target."
+        return f"{name}◆", "warning", f"{said} This branch has a different target."
     if vote.head != at.state.get_root(vote.slot):
-        return f"{name}◆", "warning", f"{said} This branch has another head."
+        return f"{name}◆", "warning", f"{said} This branch has a different head."
     return f"{name}●", "good", said
 
 
@@ -364,8 +364,8 @@ PRESENTATION = Presentation(
     suits=("open networks", "For open networks such as Ethereum, which anyone can join with a deposit."),
     summary="Gasper",
     seal="slot, proposer and signature; attestations as far as headers carry them",
-    joining="The faucet stakes for {name}; new validators queue.",
-    leaving="{name} joins the exit queue, and leaves in its turn.",
+    joining="The faucet stakes for {name}. New validators wait in a queue.",
+    leaving="{name} joins the exit queue and leaves when its turn comes.",
     is_compared=True,
     describe_weight=lambda record: (
         "slot, justified epoch",

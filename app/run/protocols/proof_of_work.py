@@ -87,7 +87,7 @@ The first miner to find a valid nonce. Each miner finds blocks in proportion to 
 one cannot be predicted.
 
 final: consensus/finality
-A miner who wants to change it must find this block and all on top of it again, faster than all others together. With a
+A miner who wants to change it must redo this block and every later one, faster than all others together. With a
 tenth of the computing power, that succeeds once in 1700 attempts after six blocks.
 
 not final: consensus/finality

@@ -200,7 +200,7 @@ PRESENTATION: Final = Presentation(
     wording=Wording(made="appended", confirming="replicating", final="committed", turn=("leader",), progress=("log",)),
     suits=(
         "one company",
-        "For one company, or several that trust each other: it survives crashes, but no dishonest member.",
+        "For one company, or several that trust each other: it tolerates crashes, but not dishonest members.",
     ),
     summary="survives crashes, trusts its members",
     final=("by majority", "final at once"),
@@ -240,14 +240,15 @@ The chain is the log, and each block is an entry. An entry of the leader's own t
 majority has stored it, and so are all before it. Until then, another leader may replace it.
 
 running: raft/leader
-A majority must run and reach each other. Raft tolerates crashes and partitions, but not dishonest members.
+A majority of the members must be running and able to reach each other. Raft tolerates crashes and partitions, but not
+dishonest members.
 
 election: raft/term
 A follower waits for one to two election timeouts, drawn at random, so that two rarely ask at once. A member votes once
 per term, and only for a log that is at least as up to date as its own.
 
 members: raft/leader
-The leader tracks how far each log agrees with its own: the match index. An entry of its own term that a
-majority has is committed.
+The leader tracks how far each log agrees with its own: the match index. An entry of its own term is committed once a
+majority has stored it.
 """,
 )

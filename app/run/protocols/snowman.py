@@ -108,9 +108,9 @@ def _draw_preferences(board: Board, base: BlockRecord, shown: list[BlockRecord],
         if record.final_us is not None and int(record.final_us[node]) <= board.at_us:
             return GridCell("✔", "final", f"{name} has accepted {what}.", entity)
         if record.get_known_us(NodeId(node)) > board.at_us:
-            return GridCell("◌", "pending", f"{name} does not know {what} yet.", entity)
+            return GridCell("◌", "pending", f"{name} has not received {what} yet.", entity)
         if record.height > head.height or tree.get_ancestor(head, record.height) is not record:
-            return GridCell("○", "warning", f"{name} knows {what}, but prefers another block.", entity)
+            return GridCell("○", "warning", f"{name} has received {what}, but prefers another block.", entity)
         streak = int(streaks[record.index][node]) if record.index in streaks else 0
         after = f" after {plural(streak, 'successful poll')} in a row of {beta}" if streak else ""
         return GridCell(f"{streak or ''}●", "good", f"{name} prefers {what}{after}.", entity)

@@ -208,7 +208,9 @@ def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -
     block = next((message.value for message in sent if board.world.tree.get(Hash(message.value)) is not None), None)
     entity = Entity("block", block) if block is not None else None
     if len({message.value for message in heard}) > 1:
-        return GridCell("!", "attack", f"{name} sent two different {kind}s {when}: evidence against it.", entity)
+        return GridCell(
+            "!", "attack", f"{name} sent two different {kind}s {when}, which proves that it cheated.", entity
+        )
     if heard:
         delay = board.get_heard_us(heard[0]) - heard[0].published_us
         after = f", heard {format_delay(delay)}" if delay else ""
@@ -218,7 +220,7 @@ def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -
             )
         return GridCell("●", "good", f"{name} sent a {kind} for {shorten_hash(heard[0].value)} {when}{after}.", entity)
     if sent:
-        return GridCell("◔", "pending", f"The {kind} of {name} {when} is on its way to {board.viewer}.", entity)
+        return GridCell("◔", "pending", f"The {kind} from {name} {when} is on its way to {board.viewer}.", entity)
     return GridCell("·", "muted", f"No {kind} of {name} {when} yet.", entity)
 
 
@@ -262,7 +264,7 @@ PRESENTATION: Final = Presentation(
     final=("decided", "final at once"),
     beginning="The validators are about to vote on the first block.",
     seal="the proposer and the votes of two thirds, as far as headers carry them",
-    joining="The faucet stakes for {name}; it counts two blocks later.",
+    joining="The faucet stakes for {name}, effective two blocks later.",
     leaving="{name} gets its stake back, and leaves two blocks later.",
     is_compared=True,
     describe_cost=lambda _world, record, _head: _describe_third((record.parent or record).state),
@@ -274,8 +276,8 @@ head: consensus/fork-choice
 A node builds on the last block it has seen decided. Proposals do not count.
 
 proposer: tendermint/proposer
-In every round, each validator's priority grows by its power. The one with the highest priority proposes, and loses the
-total power in priority. So over time, each validator proposes in proportion to its power.
+In every round, each validator's priority grows by its power. The one with the highest priority proposes, and the total
+power is then subtracted from its priority. So over time, each validator proposes in proportion to its power.
 
 final: consensus/finality
 More than two thirds of the voting power precommitted it. It cannot be undone while less than a third is Byzantine; if
@@ -290,14 +292,14 @@ than two thirds of the power decide the block. If a round decides nothing, the n
 
 timeouts: tendermint/proposer
 How long a validator waits in this round for the proposal, for prevotes and for precommits. The timeouts grow with every
-round, until they are long enough for the network. If its delays have no limit, the chain may never go on.
+round, until they are long enough for the network. If network delays are unbounded, the chain may never advance.
 
 prevotes: tendermint/signature
 After prevotes by more than two thirds of the power for a block, a validator locks on that block and precommits it.
 
 precommits: tendermint/signature
-Precommits by more than two thirds of the power for a block decide it: it is final at once. Two simple majorities could
-share only liars, who tell each something else.
+Precommits by more than two thirds of the power for a block decide it: it is final at once. A simple majority is not
+enough, because two majorities might overlap only in dishonest validators who vote both ways.
 
 locked: tendermint/evidence
 A validator that precommits a block is locked on it. In later rounds it prevotes nothing else, unless two thirds have

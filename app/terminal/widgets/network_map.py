@@ -223,6 +223,8 @@ class NetworkMap(PaintedWidget, can_focus=True):
     def action_next_layout(self) -> None:
         """Switch from map to graph to ring."""
         self.node_layout = LAYOUTS[(LAYOUTS.index(self.node_layout) + 1) % len(LAYOUTS)]
+        if self.border_subtitle in LAYOUTS:  # a paused run draws no frame that would update the label
+            self.border_subtitle = self.node_layout
 
     def get_entity(self, x: int, y: int) -> int | None:
         """Return the node in a cell or next to it."""

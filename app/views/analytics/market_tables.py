@@ -8,7 +8,7 @@ from app.views.analytics.verdict import TONES
 from chain.analytics.allocation import Allocation, Backtest, Mix
 from chain.analytics.tokens import TokenRating
 
-TOO_EARLY = "Nothing has had a price for long enough. Try the scenario token-market."
+TOO_EARLY = "There isn't enough price history yet. Try the scenario token-market."
 
 
 def build_token_table(ratings: list[TokenRating]) -> Table[TokenRating]:
@@ -23,7 +23,7 @@ def build_token_table(ratings: list[TokenRating]) -> Table[TokenRating]:
         numbers = tuple((reason.name, f"{reason.points:.0f} of {reason.most:.0f}") for reason in rating.reasons)
         text = " ".join(reason.sentence for reason in rating.reasons)
         if sum(reason.points for reason in rating.reasons) >= rating.points + 1:
-            text += f" The part “{rating.weakest}” caps the rating."
+            text += f" The rating is limited by the score for “{rating.weakest}”."
         return Explanation(f"{rating.symbol}: {rating.letter}, {rating.points} of 100", numbers=numbers, text=text)
 
     columns = (
@@ -49,8 +49,10 @@ def build_frontier_table(allocation: Allocation | None) -> Table[Mix]:
         return f"{mix.volatility:.2f}", f"{mix.mean:+.3f}", describe_weights(mix)
 
     def explain(mix: Mix) -> Explanation:
-        text = "No other mix has had this mean return with less risk, which is the standard deviation of the returns."
-        return Explanation("An efficient portfolio", numbers=_list_weights(mix), text=f"{text} Both are in % a minute.")
+        text = "No other mix achieved this mean return with less risk (the standard deviation of returns)."
+        return Explanation(
+            "An efficient portfolio", numbers=_list_weights(mix), text=(f"{text} Both are in % per minute.")
+        )
 
     columns = (Column("risk", 5, "right"), Column("return", 6, "right"), Column("mix in %", 16, is_flexible=True))
     return Table(
@@ -67,8 +69,8 @@ def build_backtest_table(allocation: Allocation | None) -> Table[Backtest]:
 
     def explain(backtest: Backtest) -> Explanation:
         text = (
-            "Chosen on the first half of the data, then held through the second, without fees. Its risk went from "
-            f"{backtest.chosen.volatility:.2f} to {backtest.later_volatility:.2f} % a minute."
+            "The mix was chosen on the first half of the data and held through the second, without fees. Its risk "
+            f"went from {backtest.chosen.volatility:.2f} to {backtest.later_volatility:.2f} % per minute."
         )
         return Explanation(backtest.name.replace("_", " "), numbers=_list_weights(backtest.chosen), text=text)
 

@@ -69,7 +69,7 @@ class Readings:
         """Return the largest change behind each grade, and the verdict of each signal."""
         parts = ((grade, max(grade.parts, key=lambda part: abs(part.change or 0))) for grade in self.grades.values())
         grades = [
-            f"{grade.name} is {grade.letter}. Changed most by {part.name}: {part}"
+            f"{grade.name} is {grade.letter}. The biggest change came from {part.name}: {part}"
             for grade, part in parts
             if part.change
         ]

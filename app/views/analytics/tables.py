@@ -113,9 +113,7 @@ def explain(readings: Readings, item: Item) -> Explanation | None:
 
 def _describe_old_value(analysis: Analysis, name: str) -> str:
     before = analysis.before.get(name, "")
-    return (
-        "" if isinstance(before, str) else f"On the last branch that the network left, it was {format_value(before)}."
-    )
+    return "" if isinstance(before, str) else f"On the most recently abandoned branch, it was {format_value(before)}."
 
 
 def list_block_choices(blocks: Iterable[BlockRecord]) -> list[Choice]:

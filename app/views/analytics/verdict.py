@@ -55,7 +55,7 @@ def describe_weakest(readings: Readings, grade: Grade) -> str:
         or grade.weakest not in readings.weights
     )
     if metric.finding and is_default:  # another scale may call the opposite values bad
-        template = metric.finding if value else metric.finding_for_zero or metric.finding
+        template = {0.0: metric.finding_for_zero, 1.0: metric.finding_for_one}.get(value) or metric.finding
         return template.format(format_roughly(value))
     return f"{grade.weakest.replace('_', ' ')} is {format_value(value)} {metric.unit}".rstrip()
 
@@ -93,7 +93,7 @@ def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict
         findings = diagnosed + graded
         tone = "good"
     elif is_healthy:
-        unaware = f"The learned diagnosis doesn't notice this from node n{diagnosis.node:02d} alone."
+        unaware = f"The diagnosis model can't detect this from node n{diagnosis.node:02d} alone."
         findings = [*graded, Finding(unaware)]
     elif troubles:
         findings = [graded[0], *diagnosed, *graded[1:]]
@@ -146,8 +146,8 @@ def _list_warnings(readings: Readings) -> list[Finding]:
     now = readings.now
     if isinstance(now["quorum_margin"], str) or now["power_nakamoto"] != 1 or now["running_power"] == 100:
         return []
-    reason = readings.analysis.metrics["power_nakamoto"].finding.format(1)
-    return [Finding(f"With {format_roughly(100 - float(now['running_power']))} % of the power off, {reason}.")]
+    reason = readings.analysis.metrics["power_nakamoto"].finding_for_one
+    return [Finding(f"With {format_roughly(100 - float(now['running_power']))} % of the power offline, {reason}.")]
 
 
 def _explain(readings: Readings, grade: Grade) -> Finding:

@@ -23,11 +23,11 @@ TIMEOUT_S: Final = 30
 """An ERC-20 token compiles in about a second."""
 MEMORY_BYTES: Final = 2 << 30
 NOT_INSTALLED: Final = (
-    "Vyper doesn't run in a browser: install chainroom for it"
+    "Vyper doesn't run in a browser: install chainroom to use it"
     if sys.platform == "emscripten"
     else f"Vyper is not installed: {name_install('vyper~=0.4.3')} (this may need a C compiler)"
 )
-KILLED: Final = "the compiler was ended from outside, perhaps by the system for lack of memory; compile again"
+KILLED: Final = "the compiler was killed, perhaps because the system ran out of memory; compile again"
 OUT_OF_MEMORY: Final = "the compiler ran out of memory; close other programs, or shorten the source"
 _WORKER: Final = Path(__file__).with_name("compiler_worker.py")
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from math import ceil
 from typing import Final
 
-from app.base.formatting import format_clock, format_coins, format_span, join_names, name_node, plural
+from app.base.formatting import format_clock, format_coins, format_span, join_names, name_node, plural, to_sentence
 from app.run.address_holders import Holders
 from app.run.commands.caveats import describe_simplification, list_caveats
 from app.run.commands.command_counts import join_parts
@@ -106,7 +106,7 @@ def describe_comparison(world: World, comparison: Comparison, entries: Sequence[
         f"Faults applied: {_list_steps(world, applied)}." if applied else "",
         describe_left_out(world, others),
         *_describe_late_faults(world, comparison),
-        *(f"{refusal.rstrip('.')}." for refusal in comparison.refusals),
+        *map(to_sentence, comparison.refusals),
         *list_caveats(comparison.list_scenarios(), comparison.until_us),
         *(describe_simplification(step.command, protocol) for step in applied for protocol in comparison.protocols),
     )

@@ -62,7 +62,9 @@ def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
                 f"The bars show {len(bars)} of {world.node_count} nodes." if 0 < len(bars) < world.node_count else ""
             )
         halt = _describe_halt(world, attack.since_us, moment_us)
-        caption = join_sentences(halt, f"Measured in this run, attacked at {name_time(attack.since_us)}.", scope)
+        caption = join_sentences(
+            halt, f"Measured in this run, where the attack began at {name_time(attack.since_us)}.", scope
+        )
         return ExperimentResult(f"{attack.text}\n{caption}", bars, "payments per block" if attack.censors else "")
     return None
 
@@ -243,8 +245,10 @@ EXPERIMENTS: Final = (
         page="views.lab.attack_picker:ask_attack",
         unit="share of the rewards since it began, %",
         measure=measure_attack,
-        why="One miner gets most of the hash rate, or breaks the rules in another way, and the others don't know. "
-        "The bars show who earns the new coins or, under censorship, whose blocks have payments.",
+        why=(
+            "Without the others knowing, one miner gains most of the hash rate or cheats in some other way. The bars "
+            "show who earns the new coins or, under censorship, whose blocks contain payments."
+        ),
     ),
     Experiment(
         title="Break it",
@@ -259,33 +263,41 @@ EXPERIMENTS: Final = (
         title=FUTURES,
         key=name_key("run.ahead"),
         page="timeline.futures:sample_futures",
-        unit="futures in which it happens",
-        why="The same past, continued with other luck each time. Counting the futures in which something "
-        "happens shows how likely it is. The run itself doesn't change.",
+        unit="number of futures with each outcome",
+        why=(
+            "Each future continues from the same past with different random events. Counting the futures in which "
+            "something happens shows how likely it is. The run itself doesn't change."
+        ),
     ),
     Experiment(
         title=COMPARE,
         key=name_key("lab.compare"),
         page="",
         unit="seconds until a payment is final",
-        why="The same scenario, from its beginning and with the same seed, once under each protocol. "
-        "Your faults begin and end at the same times as in this run.",
+        why=(
+            "The scenario runs from the beginning under each protocol, with the same seed. Your faults begin and end "
+            "at the same times as in this run."
+        ),
     ),
     Experiment(
         title=SIZES,
         key="",
         page="timeline.futures:enlarge_blocks",
         unit="stale blocks, %",
-        why="Larger blocks have room for more payments, but take longer to reach everyone. Meanwhile others "
-        "find blocks that compete with them, and one of the two goes stale.",
+        why=(
+            "Larger blocks have room for more payments, but take longer to reach everyone. In the meantime, another "
+            "miner may find a competing block, and one of the two goes stale."
+        ),
     ),
     Experiment(
         title=SPIES,
         key="",
         page="timeline.futures:trace_payers",
         unit="payments whose sender is found, %",
-        why="A payment names an address, not a person. But it starts at its payer's computer. Among 200 nodes, "
-        "spies take the first node that sends them a payment for that computer, and often know who owns it. "
-        "(The names on the other screens belong to simulated people; a real chain has none.)",
+        why=(
+            "A payment names an address, not a person, but it starts at the payer's computer. In a network of 200 "
+            "nodes, spies guess that the first node to send them a payment is that computer, and they often know who "
+            "owns it. (The names on the other screens belong to simulated people; a real chain has none.)"
+        ),
     ),
 )

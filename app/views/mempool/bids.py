@@ -95,7 +95,7 @@ def read_bids(world: World, mempool: Mempool, own: Collection[Address]) -> Bids:
         )
     if outage := compute_outlook(world, mempool.node, mempool.at_us).outage:
         return bids._replace(sentence=describe_reason(outage, world))
-    quiet = f"Nothing waits at {name_node(world, mempool.node)}. Press {name_key('do.send')} to send a payment."
+    quiet = f"No payments are pending at {name_node(world, mempool.node)}. Press {name_key('do.send')} to send one."
     return bids._replace(sentence=_describe(bids, mempool.ledger) if held else quiet)
 
 
@@ -114,9 +114,9 @@ def _describe(bids: Bids, ledger: LedgerParameters) -> str:
             f"With a tip of {write_tip(position)}, {whose} is number {position + 1} of {len(bids.ranked)}. {prospect}"
         )
     if not bids.taken:
-        return f"The next block can take none of these. Press {name_key('thing.why')} to see why."
+        return f"None of these can go into the next block. Press {name_key('thing.why')} to see why."
     if bids.taken == bids.ready:
-        return "All that are ready fit into the next block, even with the lowest tip."
+        return "The next block has room for every payment that is ready, whatever its tip."
     lowest = min(range(bids.taken), key=lambda position: get_tip(bids.ranked[position], bids.base_fee))
     return f"Only {bids.taken} of {len(bids.ranked)} fit. The lowest tip that gets in is {write_tip(lowest)}."
 

@@ -94,13 +94,12 @@ def build_fields(world: World, index: RunIndex, mempool: Mempool) -> tuple[Named
     before = head.block.header.base_fee_per_gas
     city = world.network.places[mempool.node].city
     if base_fee > before:
-        direction = "rises"
+        trend = f"up from {formatting.format_price(before, ledger)}"
     elif base_fee < before:
-        direction = "falls"
+        trend = f"down from {formatting.format_price(before, ledger)}"
     else:
-        direction = "stays"
+        trend = "unchanged"
     name = name_node(world, mempool.node)
-    trend = f"{direction} from {formatting.format_price(before, ledger)}"
     interval_us = compute_interval_us(world, index, head)
     head_name = f"#{head.height} {shorten_hash(head.hash)}"
     fields = [

@@ -89,9 +89,9 @@ def _compute_waiting(
 _COLUMNS: Final = (
     Column("node", 5),
     Column("head", 9, is_flexible=True),
-    Column("waits", 5, "right"),
-    Column("lacks", 5, "right"),
-    Column("more", 5, "right"),
+    Column("pending", 7, "right"),
+    Column("missing", 7, "right"),
+    Column("extra", 5, "right"),
 )
 
 
@@ -118,7 +118,8 @@ def build_nodes_table(world: World, chosen: NodeId, at_us: TimeUs) -> Table[Diff
 
     differences = compare_nodes(world, chosen, at_us)
     differing = sum(difference.missing > 0 or difference.extra > 0 for difference in differences)
-    title = f"Nodes · {differing} differ" if differing else "Nodes · all alike"
+    verb = "differs" if differing == 1 else "differ"
+    title = f"Nodes · {differing} {verb}" if differing else "Nodes · all alike"
     return Table(
         title=title,
         columns=_COLUMNS,

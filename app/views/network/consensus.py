@@ -71,9 +71,9 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
         rate = format_hashes(miner.hash_rate_per_s).removesuffix("H").replace(" ", "")
         yield NodeChange(
             "Hash rate",
-            f"{name} tries this many hashes per second; 0 stops it.",
+            f"Change how fast {name} mines.",
             build_command=lambda value: c.SetHashRate(node, parse_hash_rate(value)),
-            prompt="hashes per second, such as 500G or 1.2T; 0 to stop",
+            prompt="hashes per second, such as 500G or 1.2T, or 0 to stop mining",
             value=rate,
         )
     yield from presentation.list_changes(world, node)

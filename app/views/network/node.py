@@ -253,10 +253,10 @@ def get_lag_us(simulation: Simulation, node: int, at_us: TimeUs) -> int:
 
 CONNECTED: Final = ("open", "new")
 NEW_PEER: Final = (
-    "A partition or nodes that are off would leave this side of the network in parts. So this link was opened between "
-    "them. It closes when its cause ends. Links that you cut by hand are not replaced."
+    "This link was opened because a partition or offline nodes would otherwise have left this side of the network "
+    "disconnected. It closes when that fault ends. Links that you cut by hand are not replaced."
 )
-HELD_PEER: Final = "The link is there, but messages of one of these nodes are kept from the other until later."
+HELD_PEER: Final = "The link is open, but messages from one of these nodes to the other are being held back."
 _PEER_STATES: Final = {
     "new": Explanation("A new peer", "", (), NEW_PEER),
     "held": Explanation("Messages are held back", "", (), HELD_PEER),

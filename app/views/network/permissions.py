@@ -30,7 +30,7 @@ from chain.units import Address, Hash, NodeId, TimeUs
 
 RIGHTS: Final = (Right.JOIN, Right.READ, Right.SEND, Right.PROPOSE)
 MAX_NAMED: Final = 8
-DECIDING: Final = "You and the events of the scenario decide who has a right: no member is asked."
+DECIDING: Final = "Permissions are set by you and by the scenario's events. Members don't vote on them."
 KINDS: Final = {
     "public": "Anyone can join, read and send. The protocol alone decides who proposes.",
     "private": "Only listed members have access.",
@@ -71,7 +71,7 @@ def _build_send_cell(access: Access, name: str, node: int, at_us: TimeUs) -> Gri
     if count < len(residents):
         tone = "warning" if count else "bad"
     glyph = {"good": "✓", "bad": "✗", "warning": "~"}[tone]
-    words = f"{count} of the {plural(len(residents), 'account')} that send through {name} may send."
+    words = f"{count} of the {plural(len(residents), 'account')} at {name} may send transactions."
     return GridCell(f"{glyph} {count}/{len(residents)}", tone, words)
 
 

@@ -134,7 +134,7 @@ def _build_reason(feature: str, evidence: Symptom, usual: float) -> Reason:
 def _summarise(evidence: dict[str, Symptom]) -> str:
     """Describe a window without a reason for alarm."""
     growth = evidence["growth"].sentence
-    return growth if evidence["traffic"].value else f"{growth}, but without payments censorship would not show"
+    return growth if evidence["traffic"].value else f"{growth}, but censorship can't be detected without payments"
 
 
 def _describe(output: ModelOutput) -> str:

@@ -109,7 +109,7 @@ def test_the_verdict_is_the_diagnosis_unless_the_grades_know_better(chainroom: C
     assert chainroom("analyse", "censored").stdout.splitlines()[0] == diagnosis["sentence"]
     assert answers["alone"]["diagnosis"]["cause"] == "healthy"
     for name in ("trusting", "alone"):
-        assert "By design, security is F: it takes 1 of" in chainroom("analyse", name).stdout
+        assert "By design, security is F: a single node can" in chainroom("analyse", name).stdout
     assert answers["trusting"]["verdict"] == "The network works as designed."
     assert "as n03 sees it" in chainroom("analyse", "censored", "--node", 3).stdout
     assert "0 to 11" in chainroom("analyse", "censored", "--node", 12).stderr
@@ -118,7 +118,7 @@ def test_the_verdict_is_the_diagnosis_unless_the_grades_know_better(chainroom: C
 @pytest.mark.parametrize(
     ("off", "words"),
     [
-        ("n01 n02", "With 29 % of the power off, it takes 1 of the running nodes to halt the chain."),
+        ("n01 n02", "With 29 % of the power offline, a single node can halt the chain."),
         ("n01 n02 n03", "The chain has halted"),
     ],
 )

@@ -70,7 +70,7 @@ def test_a_healing_is_printed_before_the_payment_that_it_undoes(tmp_path: Path) 
 
 def test_nodes_are_connected_again_only_when_the_last_cut_ends(tmp_path: Path) -> None:
     lines = narrate(tmp_path, "20s partition half for 1m\n60s partition half for 1m\n")
-    assert [line[:5] for line in lines if "another goes on" in line] == ["01:20"]
+    assert [line[:5] for line in lines if "another is still active" in line] == ["01:20"]
     assert [line[:5] for line in lines if "connected again" in line] == ["02:00"]
 
 
@@ -86,7 +86,7 @@ def test_tells_a_double_spend_without_repeating_its_beginning() -> None:
     narrator.plan("20s attack double-spend")
     text = " ".join(text for _, text in narrator.iter_sentences(TimeUs(60 * SECOND)))
     assert text.count("30 coins.") == 1
-    assert text.count("waits for 6 confirmations") > 1
+    assert text.count("is waiting for 6 confirmations") > 1
 
 
 def test_folds_routine_blocks_and_loses_none() -> None:

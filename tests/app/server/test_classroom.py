@@ -709,7 +709,7 @@ async def test_the_projector_shows_an_attack_and_the_branch_it_has_undone(
         clock.cancel()
         go_on(host, 1)
         assert " pays " in (await teacher.read("/class/screen"))["caption"]
-        while "shows a longer chain" not in (await teacher.read("/class/screen"))["caption"]:
+        while "reveals a longer chain" not in (await teacher.read("/class/screen"))["caption"]:
             go_on(host)
         go_on(host, 20)
         screen = await teacher.read("/class/screen")

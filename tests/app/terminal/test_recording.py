@@ -47,7 +47,7 @@ def test_a_film_waits_at_each_caption_on_its_screen(still_app) -> None:
     slides = [
         (0, "Opening words", "chain", "Block #0"),
         (SECOND // 2, "Words in a pause", "mempool", "Bids at n00"),
-        (SECOND // 2 + 1, "More in that pause, after a command", "analytics", "Grades begin"),
+        (SECOND // 2 + 1, "More in that pause, after a command", "analytics", "Grades appear"),
         (end_us, "Last but one", "mempool", "Bids at n00"),
         (end_us, "Closing words", "chain", "Block #0"),
     ]

@@ -79,7 +79,7 @@ def test_a_multiway_fork_caption_names_the_miners_and_counts_each_branch() -> No
 def test_reports_a_selfish_pools_share_only_after_enough_blocks() -> None:
     session = open_run(3, "classroom", "traffic.rate_per_s=0")
     ATTACKS["selfish-mining"].start(session, session.simulation)
-    assert "After 100 blocks, we see what it earns: " in play(session, 300)
+    assert "Its earnings are shown after 100 blocks (" in play(session, 300)
     caption = play(session, 3000)
     assert re.search(r"has 42 % of the hash rate and earns \d+ % of the rewards\.$", caption)
 
@@ -87,16 +87,16 @@ def test_reports_a_selfish_pools_share_only_after_enough_blocks() -> None:
 def test_attributes_a_selfish_pools_bad_luck_to_chance() -> None:
     session = open_run(9, "classroom", "traffic.rate_per_s=0")
     ATTACKS["selfish-mining"].start(session, session.simulation)
-    while "After 100 blocks" in (caption := play(session, 10)):
+    while "after 100 blocks" in (caption := play(session, 10)):
         pass
-    assert re.search(r"earns [12]\d % of the rewards so far\. That is chance: .* about 5\d %\.$", caption)
+    assert re.search(r"earns [12]\d % of the rewards so far\. That is due to chance: .* about 5\d %\.$", caption)
 
 
 def test_the_count_of_secret_blocks_never_decreases() -> None:
     session = open_run(1)
     ATTACKS["double-spend"].start(session, session.simulation)
     counts = []
-    while "shows a longer chain" not in (caption := play(session, 0.2)):
+    while "reveals a longer chain" not in (caption := play(session, 0.2)):
         counts.append(int(re.search(r"(\d+) blocks? against", caption)[1]))
     assert all(one <= other for one, other in pairwise(counts))
     assert counts[-1] > 6
@@ -122,9 +122,9 @@ def test_an_attack_caption_yields_to_later_faults_and_expires() -> None:
     play(session, 1)
     session.submit(parse_fault("stop n07"))
     assert "n07" in play(session, 1)
-    while "shows a longer chain" not in (caption := play(session, 5)):
+    while "reveals a longer chain" not in (caption := play(session, 5)):
         assert "n07" in caption or "Ines" in caption or "In secret" in caption
-    assert "shows a longer chain" in play(session, 5)
+    assert "reveals a longer chain" in play(session, 5)
     play(session, 120)
     assert build_view(session, is_presenting=False, is_taught=False) == CaptionView()
     session.submit(parse_fault("stop n05"))

@@ -85,7 +85,7 @@ def test_that_many_halt_it_and_that_many_control_it_while_one_is_off(case: str) 
     analysis = Analysis(run, NAMES)
     halting, controlling = (int(analysis.compute()[name]) for name in NAMES[:2])
     running = list_running(run)
-    assert analysis.metrics["power_nakamoto"].finding.endswith(f"to halt {halted}")
+    assert analysis.metrics["power_nakamoto"].finding.endswith(f"can halt {halted}")
     outcomes = {
         tuple(running[:halting]): False,
         tuple(running[: halting - 1]): True,

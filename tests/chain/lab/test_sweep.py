@@ -1,6 +1,7 @@
 """``run_sweep``: a table computed on all cores, with custom columns."""
 
 import os
+import re
 import sys
 from io import StringIO
 
@@ -61,4 +62,4 @@ def test_names_a_refused_event_with_the_settings_of_its_runs(capsys: pytest.Capt
     ring = apply_settings(scenario, {"network.topology": "ring", "network.degree": 2})
     run_sweep(ring, {"network.nodes": [4, 8]}, 2, "2s")
     (note,) = capsys.readouterr().err.splitlines()
-    assert note.startswith("note: with network.nodes=8, proof-of-work ran without the event at ")
+    assert re.match(r"note: with network.nodes=8, the event at \w+ was skipped under proof-of-work because ", note)

@@ -302,7 +302,10 @@ class AnalyticsView(Panels, View):
             self._readings = self._newest = Readings(self._newest.analysis.simulation, read_weights(text))
             self._weights = text
 
-        lead = "What counts towards the grades, and how much. Save this text for chainroom analyse --weights."
+        lead = (
+            "These weights set how much each metric counts towards the grades. Save this text to use it with "
+            "chainroom analyse --weights."
+        )
         self.app.push_screen(
             TextDialog(title="Weights", lead=lead, text=self._weights, button="Use", act=use), lambda _: self.app.show()
         )

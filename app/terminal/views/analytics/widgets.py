@@ -41,7 +41,7 @@ LETTERS: Final = {
 }
 MAX_TILES: Final = 4
 BLOCK_CELLS: Final = 3
-STRIP_TITLE: Final = "Newest blocks, by the expected payments that each included"
+STRIP_TITLE: Final = "Share of expected payments included in each recent block"
 
 
 class MomentNote(Static):
@@ -82,7 +82,7 @@ class VerdictPanel(CanvasWidget, can_focus=True):
         self.cursor = min(self.cursor, len(self.findings) - 1)
         self.set_classes(f"-{verdict.tone}")
         has_blocks = any(finding.blocks for finding in self.findings)
-        self.border_subtitle = Content("▸ enter or a click opens its blocks" if has_blocks else "")
+        self.border_subtitle = Content("▸ Press enter or click to see the blocks involved" if has_blocks else "")
         self.refresh(layout=len(self._break_lines(self.size.width)) != old_height)
 
     def _break_lines(self, width: int) -> list[tuple[int, str]]:
@@ -145,7 +145,7 @@ class GradeTiles(CanvasWidget):
             return
         grades = list(self.readings.grades.values())[:MAX_TILES]
         if not self.readings.now["height"]:
-            canvas.put(2, canvas.height // 2, "Grades begin with the first block.", "muted")
+            canvas.put(2, canvas.height // 2, "Grades appear after the first block.", "muted")
         for index, grade in enumerate(grades):
             left = index * canvas.width // len(grades)
             right = (index + 1) * canvas.width // len(grades)
@@ -181,7 +181,7 @@ def _draw_tile(canvas: Canvas, readings: Readings, grade: Grade, *, left: int, w
 def _wrap_weakest(readings: Readings, grade: Grade, *, width: int, rows: int) -> list[str]:
     """Return the weakest part as a clause if that fits, otherwise in brief."""
     if not grade.weakest:
-        return [cut("no weak part", width)]
+        return [cut("no weaknesses", width)]
     lines = wrap(describe_weakest(readings, grade), width)
     if len(lines) <= rows:
         return lines

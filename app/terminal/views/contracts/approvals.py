@@ -23,7 +23,7 @@ async def show_approvals(app: WalletProgram) -> None:
     head = world.view(payments.node, session.cursor_us).get_head()
     approvals = list_approvals(world, head, session.cursor_us, account.address)
     if not approvals:
-        lead = "This account has no approvals in force. An approval lets somebody else take your tokens."
+        lead = "This account has no active approvals. An approval lets someone else spend your tokens."
         await app.push_screen_wait(Dialog(Form(title="Approvals", lead=lead, button="Close")))
         return
     holders = get_holders(app, world)
@@ -46,4 +46,6 @@ async def show_approvals(app: WalletProgram) -> None:
         session.simulation, payments.node, session.cursor_us, account, call, abi=Abi(), library=get_library()
     )
     draft = payments.prepare(account, call, gas_limit=trial.gas_limit)
-    await review_and_send(app, draft, "The approval holds until a block includes this call.", "Revoke an approval")
+    await review_and_send(
+        app, draft, "The approval stays active until a block includes this call.", "Revoke an approval"
+    )

@@ -406,7 +406,7 @@ class ContractsView(Panels, View):
         chosen = self.get_deployed()
         if chosen is None or not chosen.interactions:
             self.app.show_notice(
-                f"Select a contract of this run that has been called, then press {name_key('contracts.debug')}."
+                f"Select a deployed contract that has been called, then press {name_key('contracts.debug')}."
             )
             return
         row = self.query_one("#panel-calls", VirtualTable).cursor if self._panel == "calls" else 0

@@ -67,7 +67,9 @@ NO_ACCOUNT = (
     "A call needs an account to sign and pay for it. "
     f"Add one under “from”, or leave the form and press {name_keys('go.wallet', 'wallet.faucet')}."
 )
-TRY_LATER = "What to do: change your input or, as the call reads the time, try another under “when”."
+TRY_LATER = (
+    "What to do: change your input. This call depends on the time, so you can also try a different time under “when”."
+)
 ONLY_TRY = "Not sent: only Try can run at a later time. Clear “when” to send the call now."
 MAX_EVENTS: int = 8
 """Maximum number of events to list for a dry run."""
@@ -200,7 +202,7 @@ class ContractDesk(ContractForm):
         describe = self._get_holders().describe
         printed = [f"console: {clean(read_log(call.data, describe), 300)}" for call in logs[:MAX_PRINTED]]
         if tried and logs and (len(logs) > MAX_PRINTED or tried.trace.truncated):
-            printed.append("Later lines of the console are not shown.")
+            printed.append("The rest of the console output is not shown.")
         self.answer("\n".join([*when, outcome, *printed, *details]), tone)
         self._tried = tried
         self.query_one("#form-debug").display = tried is not None
@@ -341,7 +343,7 @@ class ContractDesk(ContractForm):
             return None
         lines = self._describe_effects(trial, request, action, artifact.abi)
         if later_s:
-            self._report([*lines, "The chain's own time has not moved."], "good", trial.debugger, later_s)
+            self._report([*lines, "The chain's own clock has not changed."], "good", trial.debugger, later_s)
             return None
         fees, problem = self._describe_fees(trial, action, account)
         refusal = [f"It cannot be sent: {problem}"] if problem else []
@@ -364,7 +366,7 @@ class ContractDesk(ContractForm):
 
     def offer_ether(self) -> None:
         """Offer to open a run whose coin is one ether."""
-        stay = Choice("stay", "stay here", "Prices in ether will be out of reach.")
+        stay = Choice("stay", "stay here", "Anything priced in ether will be unaffordable.")
         self._offer_run(WORKSHOP, "In this run, 1 ether is a billion coins", "A coin is 1 ether", stay)
 
     def _offer_run(self, scenario: str, title: str, merit: str, *others: Choice) -> None:

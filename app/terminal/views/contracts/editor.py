@@ -189,7 +189,7 @@ class ContractEditor(Modal[NewContract]):
             return
         if self._area.text != source:
             self._show_message(
-                "This compiles, but you have changed the source since. Compile again to add it to the library."
+                "The source compiled, but you have edited it since. Compile again to add it to the library."
             )
             return
         self._kept = source

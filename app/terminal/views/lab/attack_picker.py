@@ -86,7 +86,7 @@ def _ask_race(app: WalletProgram) -> None:
             _start(app, attack, is_defended=False)
 
     fields = [Field("share", "thief's share, %", "30"), Field("confirmations", "confirmations", "6")]
-    lead = "The thief mines in secret. The shop delivers after the confirmations."
+    lead = "The thief mines in secret. The shop delivers once the payment is confirmed."
     form = Form(title=OWN_RACE.title, lead=lead, fields=fields, button="Start", act=build_attack)
     app.push_screen(Dialog(form), start_race)
 

@@ -8,6 +8,7 @@ from functools import cached_property
 from typing import Final
 
 from textual import getters, on
+from textual.actions import SkipAction
 from textual.app import ComposeResult
 from textual.containers import Vertical
 from textual.widgets import Input, Static
@@ -29,6 +30,7 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.charts import Histogram, LineChart
 from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
@@ -50,7 +52,7 @@ class MempoolView(Panels, View):
 
     app: WalletProgram
 
-    BINDINGS = get_bindings("mempool")
+    BINDINGS = [*get_bindings("mempool"), bind("escape", "leave_tip", "mempool.leave", "Leave the tip field")]
     BESIDE = (0, 0)
     FRAMES = 2  # between updates of the figure and the charts
     SCOPED_CSS = False  # the rules match size classes of the screen
@@ -84,7 +86,7 @@ class MempoolView(Panels, View):
             yield Static(id="mempool-answer", markup=False)
             yield VirtualTable((), id="mempool-tips")
         yield VirtualTable((), id="mempool-nodes", classes="panel")
-        yield Histogram(unit="tip", empty="Nothing waits", classes="panel")
+        yield Histogram(unit="tip", empty="No payments are pending", classes="panel")
         yield LineChart(x_label="block", y_label="", is_area=True, empty="No blocks yet", classes="panel")
 
     def _get_table(self, name: str) -> VirtualTable:
@@ -187,6 +189,12 @@ class MempoolView(Panels, View):
     def action_turn(self, step: int) -> None:
         """Switch to the next or previous node."""
         self._choose_node((self._node + step) % self.app.world.node_count)
+
+    def action_leave_tip(self) -> None:
+        """Move from the tip field to the quotes, so that digits switch screens again."""
+        if not self.query_one(Input).has_focus:
+            raise SkipAction
+        self._get_table("tips").focus()
 
     def _choose_node(self, node: int) -> None:
         if node != self._node:

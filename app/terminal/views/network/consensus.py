@@ -105,7 +105,7 @@ class ConsensusPage(Panels, RunScreen):
         """Lay out the panels and a row of buttons."""
         yield TallyView(id="consensus-tally", classes="panel")
         yield FieldList(empty="Nothing has happened yet", classes="panel")
-        yield VirtualTable((), empty="No node takes part.", id="consensus-members", classes="panel")
+        yield VirtualTable((), empty="No node is taking part.", id="consensus-members", classes="panel")
         yield VoteGrid(classes="panel")
         yield VirtualTable(EVENT_COLUMNS, id="consensus-events", classes="panel")
         with Horizontal(id="consensus-buttons", classes="buttons"):
@@ -190,7 +190,9 @@ class ConsensusPage(Panels, RunScreen):
         if can_trace(self.app.world):
             self.app.switch_screen(DiagramPage())
         else:
-            self.app.show_notice(f"Tendermint, Raft and protocol files have a diagram, with up to {MAX_NODES} nodes.")
+            self.app.show_notice(
+                f"Diagrams are available for Tendermint, Raft and protocol files, with up to {MAX_NODES} nodes."
+            )
 
     # Selection -------------------------------------------------------------------------------------------------------
 

@@ -143,7 +143,7 @@ def _build_verbs(faults: Sequence[Fault]) -> list[Choice]:
                 title=verb.title,
                 note=f"{name}: {describe_briefly(fault)}",
                 more=f"{name}, {verb.synonyms}",
-                detail="Next, you choose whom.",
+                detail="Next, choose the nodes.",
             )
         )
     return verbs
@@ -152,7 +152,7 @@ def _build_verbs(faults: Sequence[Fault]) -> list[Choice]:
 def _build_whom_dialog(world: World, name: str, faults: Sequence[Fault]) -> FaultDialog:
     choices = [_build_whom(world, fault) for fault in faults if get_name(fault) == name]
     hint = "type to search, or nodes and a time such as: n01 n02 for 1m"
-    return FaultDialog(f"{get_verb(name).title}: whom?", choices, hint=hint, name=name)
+    return FaultDialog(f"{get_verb(name).title}: which nodes?", choices, hint=hint, name=name)
 
 
 def _build_whom(world: World, fault: Fault) -> Choice:
@@ -194,10 +194,10 @@ def _build_cures(app: Program) -> list[Choice]:
         Choice(f"{HEAL}{fault.number}", f"Heal {write_fault(fault.command)}", "end this fault") for fault in active
     ]
     if active or has_manual_faults(app.run_shown):
-        choices.append(Choice(HEAL_ALL, "Heal everything", "end all faults, and open every link"))
+        choices.append(Choice(HEAL_ALL, "Heal everything", "end all faults and restore every link"))
     if attackers := sorted({get_node(ending) for ending in list_endings(world)} - {-1}):
         names = " ".join(f"n{attacker:02d}" for attacker in attackers)
-        detail = f"Honest again, and as fast as before: {names}."
+        detail = f"{names} will behave honestly again, with any hash rate reset to its original value."
         choices.append(Choice(HONEST, "End the attack", "the attackers turn honest", more="heal, undo", detail=detail))
     return choices
 

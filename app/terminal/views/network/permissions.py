@@ -155,7 +155,7 @@ class AccessPage(Panels, RunScreen):
             self.renew()
 
         name = name_node(self.app.world, node)
-        lead = f"Only {name} and those you name can read it; the chain holds a commitment to it."
+        lead = f"Only {name} and the members you name can read it. The chain stores a commitment to it."
         fields = [Field("text", "what"), Field("members", "who may read", hint="such as n03 n05")]
         self.app.push_screen(
             Dialog(Form(title="Share among members", lead=lead, fields=fields, button="Share", act=share))
@@ -176,9 +176,9 @@ class AccessPage(Panels, RunScreen):
                 f"You have no account yet. To get one, press {name_keys('go.wallet', 'wallet.faucet')}.", "warning"
             )
         elif not new:
-            self.app.show_notice("All your accounts may already send.")
+            self.app.show_notice("All your accounts already have permission to send.")
         elif all(self.app.submit(c.GrantSending(address)) for address in new):
-            self.app.show_notice(f"{plural(len(new), 'account')} of yours may now send.")
+            self.app.show_notice(f"Permission to send was granted to {plural(len(new), 'account')}.")
 
     def action_export(self) -> None:
         """Ask where to save the proof of the selected anchor."""

@@ -27,7 +27,7 @@ def _add_price(choice: Choice) -> Choice:
     fault = parse_fault(choice.key)
     price = compute_price(fault, len(fault.where.split())) if isinstance(fault, LocalFault) else 0
     if not price:
-        return choice._replace(note="This is not for sale.", detail="")
+        return choice._replace(note="You can't buy this action.", detail="")
     coins = plural(price, "coin")
     return choice._replace(note=f"{coins} · {choice.note}")
 
@@ -40,7 +40,7 @@ def ask_fault(app: Program) -> None:
     if app.run_shown.send is None:
         faults.ask_fault(app)
     elif not teams:
-        app.show_notice("Only your teacher can do this. In a war game, you can, too.")
+        app.show_notice("Only your teacher can do this, except during a war game.")
     else:
         own = get_team(world, len(teams), app.run_shown.own_node or 0)
         rivals = [owner for owner in sorted(owners) if get_team(world, len(teams), owner) != own]

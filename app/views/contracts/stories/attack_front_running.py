@@ -35,7 +35,7 @@ ATTACKS: Final = (
 )
 HEADLINES: Final = (
     "The first answer in a block wins the prize; until then everyone can read it in the mempool.",
-    "The watcher copied the answer from the mempool, paid twice the tip, and was first.",
+    "The watcher copied the answer from the mempool, paid twice the tip, and got in first.",
     "Copying a sealed answer did not help: only the solver can reveal it.",
 )
 MAX_LINES: Final = 14

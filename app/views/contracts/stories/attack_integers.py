@@ -35,7 +35,7 @@ ATTACKS: Final = (
 HEADLINES: Final = (
     "Holders pay each other in two tokens; one of them does not check for overflow.",
     "A stranger who owned nothing sent 2²⁵⁶ tokens: the contract computed a total of 0.",
-    "The safe token checks each multiplication, and reverted.",
+    "The safe token checks each multiplication, so the call reverted.",
 )
 SUMS: Final = (
     "  2 receivers × 2²⁵⁵ tokens each",

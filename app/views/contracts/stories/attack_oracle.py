@@ -34,7 +34,7 @@ ATTACKS: Final = (
 )
 HEADLINES: Final = (
     "Two markets lend cash against gold; one uses the spot price, the other an average.",
-    "For a moment gold looked 25 times as expensive, and the market lent all it had for a little of it.",
+    "Gold briefly looked 25 times as valuable, so the market lent all it had against a little gold.",
     "A single block does not move an average: the same call reverted.",
 )
 

@@ -39,13 +39,13 @@ ATTACKS: Final = (
 HEADLINES: Final = (
     "Traders swap gold and silver; their trades first wait in the mempool.",
     "An attacker bought before a careless trade and sold after it, all in one block.",
-    "The careful trade sets a minimum output: a sandwich makes it revert, or does not pay.",
+    "The careful trade sets a minimum output, so a sandwich either reverts it or makes no profit.",
 )
 
 
 def build_story(reader: ContractReader) -> Story:
     if not reader.is_deployed() or not (synced := reader.list_events("pool", "Sync")):
-        return Story("A pool of gold and silver gets its liquidity, and all traders approve the router.")
+        return Story("A pool of gold and silver is funded, and all traders approve the router.")
     price = [
         (sync.time_us, sync.values["reserve1"] / sync.values["reserve0"]) for sync in synced if sync.values["reserve0"]
     ]

@@ -79,7 +79,7 @@ def _describe_outcome(reader: ContractReader, settled: EmittedEvent, events: lis
         highest = reader.coins(max(bid["amount"] for bid in revealed))
         sentences.append(f"The highest of {plural(len(revealed), 'revealed bid')} was {highest}.")
     if hidden := len(sealed) - len(revealed):
-        sentences.append(f"{plural(hidden, 'bid')} stayed sealed, which costs the deposit.")
+        sentences.append(f"{plural(hidden, 'bid')} stayed sealed, forfeiting the deposit.")
     return " ".join(sentences)
 
 

@@ -10,7 +10,7 @@ from chain.economy.applications.money import FOUNDER
 from chain.theory.amm import compute_arbitrage_bounds, compute_impermanent_loss, compute_slippage
 from chain.units import COIN, MINUTE, SECOND, format_amount
 
-CAVEAT: Final = "The pool knows only its reserves, not what WCR or USD is worth outside."
+CAVEAT: Final = "The pool knows only its reserves, not what WCR or USD is worth elsewhere."
 SHOWN_S: Final = 20 * MINUTE // SECOND
 """Time span of the price chart. Over hours, the arbitrage bounds would be too narrow to see."""
 STEP_S: Final = 10
@@ -164,11 +164,11 @@ def _build_headline(reader: ContractReader, trades: list[Trade]) -> str:
         return f"The pool is open: it holds dollars (USD) and coins wrapped as a token ({WRAPPED})."
     last = trades[-1]
     if last.trader == reader.get_address(ARBITRAGEUR):
-        return f"The arbitrageur swapped {last.describe(2, 'for')}, to gain from the gap to the market price."
+        return f"The arbitrageur swapped {last.describe(2, 'for')} to profit from the difference from the market price."
     worse = f"{100 * last.slippage:.2f} % worse than the price before"
     what = f"{reader.name(last.trader)} swapped {last.describe(2, 'for')}, {worse}"
     if last.slippage >= DEAR:
-        return f"{what}: too large for this pool, and a gain for the next trader."
+        return f"{what}. That is too large for this pool, so the next trader profits."
     return f"{what}."
 
 

@@ -11,7 +11,7 @@ from chain.theory.amm import compute_arbitrage_bounds
 from chain.units import COIN, format_amount
 
 LATEST: Final = 5
-REMARK: Final = "The loop pays after the sale. If 3 were less than 4, everything would revert."
+REMARK: Final = "The loop pays after the sale. If step 3 earned less than step 4 costs, everything would revert."
 NAMES: Final = tuple(label.replace("_", " ") for label in POOLS)
 
 
@@ -101,14 +101,14 @@ def _list_loops(reader: ContractReader) -> list[ArbitrageTrade]:
 
 def _build_headline(reader: ContractReader, loop: ArbitrageTrade | None, is_apart: bool) -> str:
     if not any(reader.list_events(label, "Swap") for label in POOLS):
-        return f"Both pools hold the same, so {WRAPPED} costs the same in both, and arbitrage gains nothing."
+        return f"The pools have equal reserves, so {WRAPPED} costs the same in both and arbitrage gains nothing."
     if loop is not None:
         return (
             f"A trader without capital took {format_amount(loop.coins, 2)} {WRAPPED} from the {loop.source}, "
             f"sold it in the {loop.target}, paid, and kept {format_amount(loop.gain, 3)} USD: all in one transaction."
         )
     if is_apart:
-        return "Trades have moved the pools apart by more than two fees: a loop through both pays."
+        return "The pools' prices now differ by more than the two fees, so arbitrage is profitable."
     return "The prices are nearly the same: two fees would cost more than a loop could gain."
 
 

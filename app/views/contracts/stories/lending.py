@@ -14,7 +14,9 @@ from chain.units import format_amount
 OPENING: Final = "The founder deploys two tokens, an oracle, an interest rate model and the market."
 CAVEAT: Final = "The chain can't know the true price: it believes the oracle's reporters."
 BAR_CELLS: Final = 10
-BARS_HEADING: Final[Line] = (("How well the collateral covers each debt. Left of the line is too little.", "strong"),)
+BARS_HEADING: Final[Line] = (
+    ("How well the collateral covers each debt. Loans left of the line have too little.", "strong"),
+)
 HEALTH: Final = collateral.Rule(
     threshold=THRESHOLD,
     least=WAD,
@@ -101,9 +103,9 @@ def _format_dollars(amount: int) -> str:
 def _build_headline(reader: ContractReader, price: int | None, ill: list[str]) -> str:
     last = reader.find_last("lending", names=SENTENCES)
     if price is None:
-        return "Too few reporters have reported a price lately: nobody can borrow or be liquidated."
+        return "Too few prices have been reported recently, so nobody can borrow or be liquidated."
     if last is None:
-        return "The market is open and waits for its first dollars."
+        return "The market is open and waiting for its first deposit."
     if ill and last.name != "Liquidated":
         return f"{join_names(ill)} {'has' if len(ill) == 1 else 'have'} too little collateral: anyone may liquidate."
     return reader.fill_template(SENTENCES[last.name], last, asset=WRAPPED)

@@ -62,5 +62,5 @@ def _build_figure(reader: ContractReader, payments: int, closed: EmittedEvent | 
             note="transaction 2:" if closed else "on closing:",
         ),
     )
-    sentence = "Payments go one way only. Just opening and closing the channel cost fees."
+    sentence = "Payments go one way. Fees are paid only to open and close the channel."
     return FlowsFigure(sentence=sentence, holders=holders, flows=route_flows(flows, holders))

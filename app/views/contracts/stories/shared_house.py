@@ -9,7 +9,7 @@ from app.views.contracts.reader import NOBODY, Chart, ContractReader, Story, bui
 from chain.economy.applications.shared_house import HOUSE, SHARES
 from chain.units import Address
 
-CAVEAT: Final = "The chain can't know whether the house exists, or a court accepts the deed."
+CAVEAT: Final = "The chain can't know if the house exists or if a court would accept the deed."
 BAR_CELLS: Final = 24
 LATEST: Final = 5
 SENTENCES: Final = {

@@ -81,7 +81,7 @@ def _build_cover_field(reader: ContractReader, supply: int, price: int | None) -
 def _build_headline(reader: ContractReader, coin: StableCoin, price: int | None) -> str:
     last = reader.find_last("stable_coin", names=SENTENCES)
     if price is None:
-        return "Too few reports are fresh: minting and liquidation are on hold until the oracle has a price."
+        return "There are too few recent reports: minting and liquidation are on hold until the oracle has a price."
     if last is None:
         return "Reporters publish the price of CR; no vaults have been opened yet."
     lie = _find_first_lie(reader, coin)

@@ -12,7 +12,7 @@ from app.views.contracts.reader import ContractReader, EmittedEvent, Story
 from chain.contracts.provenance import BatchHistory, find_recall, get_descendants, get_lineage, replay_batches
 from chain.units import MINUTE, Address
 
-OPENING: Final = "The authority is deploying the register of batches and licenses three farms."
+OPENING: Final = "The authority is deploying the register of batches and licensing three farms."
 CAVEAT: Final = "The chain keeps what people enter. It can't know whether a label is true."
 RECALL_SHOWN_US: Final = 4 * MINUTE
 """How long to show the reach of a recall instead of a batch's route."""
@@ -32,10 +32,10 @@ SENTENCES: Final = {
     "Made": "{maker} registered a harvest of {quantity} kg of {product}: batch #{batch}.",
     "Offered": "{holder} offers batch #{batch} to {receiver}, who must confirm it.",
     "Handed": "{receiver} confirmed that batch #{batch} came from {giver}.",
-    "Recalled": "{who} recalled batch #{batch} of {maker}: {reason}. It reaches {count}, {left}.",
+    "Recalled": "{who} recalled batch #{batch} from {maker}: {reason}. The recall affects {count}, {left}.",
     "mixed": "{maker} mixed batches {parents}: {quantity} kg of {product}, #{batch}.",
     "split": "{maker} split batch {parents} into {parts} parts.",
-    "sold": "{holder} sold batch #{batch}: its entries lead back to the field.",
+    "sold": "{holder} sold batch #{batch}, which can be traced back to the field.",
     "withdrawn": "{holder} withdrew batch #{batch} from sale because #{cause} was recalled.",
 }
 _known = per_world(list[tuple[list[EmittedEvent], dict[int, BatchHistory]]])

@@ -33,7 +33,10 @@ def _build_headline(reader: ContractReader, changes: dict[str, float]) -> str:
     created = [event for event in reader.list_events(RUG.label, "Transfer") if event.values["sender"] == NOBODY]
     if created[-1].time_us > created[0].time_us:
         symbol = RUG.label.upper()
-        return f"The founder has minted more {symbol}. Since its listing, it is at {changes[symbol]:+.0f} %."
+        return (
+            f"The founder has minted more {symbol}. Its price has changed by {changes[symbol]:+.0f} % since it was "
+            "listed."
+        )
     if not any(changes.values()):
         return "All pools are open; no price has moved yet."
     best = max(changes, key=changes.__getitem__)

@@ -22,7 +22,7 @@ def measure_stale_share(facts: WindowFacts) -> Symptom:
 def measure_recent_races(facts: WindowFacts) -> Symptom:
     rivals = [batch[0] for batch in facts.challenges if batch[0].arrival > -RECENT]
     noun = facts.choose_words("block", "proposal")
-    sentence = f"{format_count(len(rivals), noun)} lately arrived for a height that already had one"
+    sentence = f"{format_count(len(rivals), noun)} recently arrived for a height that already had one"
     return Symptom(len(rivals) / RECENT, sentence, rivals)
 
 
@@ -75,22 +75,25 @@ def measure_held_blocks(facts: WindowFacts) -> Symptom:
             held[block.producer].append(block)
     blocks = max(held.values(), key=len, default=[])
     sentence = (
-        f"{format_count(len(blocks), 'block')} of one producer appeared only when a rival did, with an older timestamp"
+        f"{format_count(len(blocks), 'block')} from one producer appeared only when a rival block did, but with an "
+        "older timestamp"
     )
     return Symptom(min(len(blocks), 8), sentence, blocks)
 
 
 def measure_own_batches(facts: WindowFacts) -> Symptom:
     batches = [batch for batch in facts.challenges if len(batch) > 1 and len({block.producer for block in batch}) == 1]
-    times = format_count(len(batches), "time")
-    sentence = f"a producer published several blocks at once to overtake the chain, {times}"
+    times = {1: "once", 2: "twice"}.get(len(batches)) or format_count(len(batches), "time")
+    sentence = f"a producer overtook the chain {times} by publishing several blocks at once"
     return Symptom(min(len(batches), 6), sentence, [block for batch in batches for block in batch])
 
 
 def measure_mixed_batch(facts: WindowFacts) -> Symptom:
     batches = [batch for batch in facts.batches if len({block.producer for block in batch}) > 1]
     largest = max(batches, key=len, default=[])
-    sentence = f"{len(largest)} blocks of different producers arrived at once, as when a connection returns"
+    sentence = (
+        f"{len(largest)} blocks from different producers arrived at once, as happens when a connection is restored"
+    )
     return Symptom(min(len(largest), 10), sentence, largest)
 
 
@@ -120,7 +123,10 @@ def measure_boycott(facts: WindowFacts) -> Symptom:
     rivals = [(batch[0], facts.firsts[batch[0].height]) for batch in facts.challenges]
     blocks = [block for block, first in rivals if first.gas_used and not block.gas_used]
     others = sum(bool(block.gas_used) for block, _ in rivals)
-    sentence = f"{format_count(len(blocks), facts.choose_words('block', 'proposal'))} with payments got an empty rival"
+    sentence = (
+        f"{format_count(len(blocks), facts.choose_words('block', 'proposal'))} with payments had to compete with an "
+        "empty one"
+    )
     return Symptom(min(max(len(blocks) - others / 2, 0), 10), sentence, blocks)
 
 

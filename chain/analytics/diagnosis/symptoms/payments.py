@@ -25,14 +25,14 @@ MAX_AT_ONCE: Final = 2
 def measure_empty_blocks(facts: WindowFacts) -> Symptom:
     is_skipping = facts.is_empty & facts.is_timely & (facts.skipped > 0)
     blocks = facts.select(is_skipping)
-    sentence = f"{len(blocks)} of the last {len(facts.chain)} blocks left out all payments that this node knew"
+    sentence = f"{len(blocks)} of the last {len(facts.chain)} blocks left out all payments known to this node"
     return Symptom(len(blocks) / max(10, len(facts.chain)), sentence, blocks)
 
 
 def measure_recent_skips(facts: WindowFacts) -> Symptom:
     recent = facts.chain[-RECENT_BLOCKS:]
     blocks = [block for block in facts.select(facts.skipped > 0) if block in recent]
-    sentence = f"{len(blocks)} of the last {len(recent)} blocks left out payments that this node knew"
+    sentence = f"{len(blocks)} of the last {len(recent)} blocks left out payments known to this node"
     return Symptom(len(blocks) / RECENT_BLOCKS, sentence, blocks)
 
 
@@ -47,7 +47,10 @@ def measure_worst_skip(facts: WindowFacts) -> Symptom:
 
 def measure_partial_skips(facts: WindowFacts) -> Symptom:
     blocks = facts.select(~facts.is_empty & (facts.oldest_omitted > MIN_GRACE))
-    sentence = f"{format_count(len(blocks), 'block')} with payments and room for more lacked some that this node knew"
+    sentence = (
+        f"{format_count(len(blocks), 'block')} included some payments but left out others known to this node, despite "
+        "having room"
+    )
     return Symptom(len(blocks) / max(10, len(facts.chain)), sentence, blocks)
 
 
@@ -57,7 +60,7 @@ def measure_overtaken(facts: WindowFacts) -> Symptom:
     newest = np.where(facts.heights == heights, facts.arrivals, -np.inf).max(axis=1, initial=-np.inf)
     oldest = np.array([block.arrival for block in facts.chain]) - facts.oldest_omitted
     blocks = facts.select(facts.is_timely & (facts.oldest_omitted > 0) & (newest - oldest > 0.5))
-    sentence = f"{format_count(len(blocks), 'block')} with room took new payments but left out older ones"
+    sentence = f"{format_count(len(blocks), 'block')} with spare room included new payments but left out older ones"
     return Symptom(len(blocks) / max(10, len(facts.chain)), sentence, blocks)
 
 
@@ -80,7 +83,9 @@ def measure_demand(facts: WindowFacts) -> Symptom:
     is_counted = (facts.arrivals > -RECENT) | (facts.heights == NOT_INCLUDED)
     room = RECENT * blocks[0].gas_limit / TRANSFER_GAS if blocks else math.inf
     demand = is_counted.sum() / room
-    return Symptom(min(demand, 1.5), f"payments lately asked for {100 * demand:.0f} % of the room in blocks", blocks)
+    return Symptom(
+        min(demand, 1.5), f"recent payments needed {100 * demand:.0f} % of the available block space", blocks
+    )
 
 
 def measure_backlog(facts: WindowFacts) -> Symptom:
@@ -111,7 +116,7 @@ def measure_payment_clump(facts: WindowFacts) -> Symptom:
         index = surprise.argmax()
         if surprise[index] > best.value:
             count = ((facts.arrivals >= times[index]) & (facts.arrivals < times[index] + width)).sum()
-            sentence = f"{count} payments arrived at once, as when a connection returns"
+            sentence = f"{count} payments arrived at once, as happens when a connection is restored"
             best = Symptom(min(surprise[index], 30), sentence, facts.list_around(times[index], times[index]))
     return best
 

@@ -12,7 +12,7 @@ def measure_lateness(facts: WindowFacts) -> Symptom:
     """Return how late even the punctual blocks are, so that some slow clocks make no difference."""
     blocks = facts.blocks[-20:]
     late = float(np.quantile([abs(block.arrival - block.timestamp) for block in blocks] or [0], 0.3))
-    sentence = f"most recent blocks arrived {late:.2f} block intervals or more from their timestamps"
+    sentence = f"most recent blocks arrived at least {late:.2f} block intervals before or after their timestamps"
     return Symptom(min(late, 1), sentence, blocks)
 
 

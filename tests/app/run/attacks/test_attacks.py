@@ -18,7 +18,7 @@ from chain.units import MINUTE, SECOND, Address, TimeUs
 ATTACKS = {attack.name: attack for attack in NETWORK_ATTACKS}
 QUICK = "consensus.grind_hashes=16"
 """Finds the same blocks with fewer hashes."""
-STORY = ("sees 0", "sees 1", "hands over the goods", "the 30 coins are gone")
+STORY = ("seen 0", "seen 1", "hands over the goods", "the 30 coins are gone")
 
 
 def play(attack: Attack, is_defended: bool, minutes: int = 25, protocol: str = "proof-of-work") -> Simulation:
@@ -55,9 +55,9 @@ def test_the_defence_changes_the_outcome(name: str, protocol: str, minutes: int,
     ("name", "protocol", "words"),
     [
         ("censorship", "proof-of-work", "No rule forbids this"),
-        ("collusion", "tendermint", "no defence against so many"),
+        ("collusion", "tendermint", "can't tolerate this many"),
         ("equivocation", "delegated-proof-of-stake", "no penalty"),
-        ("old-keys", "delegated-proof-of-stake", "too few had stayed to make a block final"),
+        ("old-keys", "delegated-proof-of-stake", "too few validators remained"),
     ],
 )
 def test_a_weaker_attacker_is_not_passed_off_as_a_defence(name: str, protocol: str, words: str) -> None:
@@ -116,7 +116,7 @@ def test_the_thief_is_never_a_student_or_named_like_one() -> None:
     assert ATTACKS["double-spend"].build(run.world, False)[0].node != student
     ATTACKS["double-spend"].start(run, run)
     text = describe_attack(run.world, run.now_us).text  # students may have the names of simulated people
-    assert text.startswith("The thief pays the shop 30 coins. The shop waits for ")
+    assert text.startswith("The thief pays the shop 30 coins. The shop is waiting for ")
     assert "In secret, the thief mines" in text
 
 
@@ -137,9 +137,9 @@ async def test_the_f_key_ends_an_attack(start_still: Any) -> None:
         before = [agent.hash_rate_per_s for agent in app.world.consensus.agents.values()]
         await pilot.press("a", *"take a payment", "enter")
         app.play(400)
-        assert "with 60 % of the computing power" in describe_attack(app.world, app.run_shown.now_us).text
+        assert "who has 60 % of the computing power" in describe_attack(app.world, app.run_shown.now_us).text
         await pilot.press("f", *"attack")
-        assert "as fast as before: n" in app.get_text()
+        assert "will behave honestly again" in app.get_text()
         await pilot.press("enter")
         assert [agent.hash_rate_per_s for agent in app.world.consensus.agents.values()] == before
         await pilot.press("f")
@@ -159,7 +159,7 @@ async def test_shows_both_chains_after_a_double_spend(start_still: Any) -> None:
 
 @pytest.mark.parametrize(
     ("scenario", "seconds", "words"),
-    [("attack-collusion", 120, "made different blocks"), ("attack-long-range", 190, "takes it for the real one")],
+    [("attack-collusion", 120, "finalised different blocks"), ("attack-long-range", 190, "takes it for the real one")],
 )
 async def test_every_view_shows_a_run_with_conflicting_final_blocks(
     start_still: Any, scenario: str, seconds: int, words: str

@@ -70,7 +70,7 @@ def test_no_number_of_confirmations_outlasts_an_eclipse(seed: int, confirmations
     play(run, [c.Heal()], minutes=41)
     status = describe_attack(run.world, run.now_us)
     assert status.has_succeeded
-    assert status.text.startswith("The others' chain is longer")
+    assert status.text.startswith("The other miners have built a longer chain")
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -124,4 +124,6 @@ async def test_the_user_chooses_the_share_and_the_confirmations(start_still: Any
         await pilot.press("ctrl+u", *"95", "enter")
         await app.wait_until(lambda: "from 1 to 90" in app.get_text())
         await pilot.press("ctrl+u", *"25", "tab", "end", "ctrl+u", "9", "enter")
-        await app.wait_until(lambda: "waits for 9 confirmations" in describe_attack(app.world, app.world.now_us).text)
+        await app.wait_until(
+            lambda: "is waiting for 9 confirmations" in describe_attack(app.world, app.world.now_us).text
+        )

@@ -107,7 +107,7 @@ async def test_an_approval_is_explained_listed_and_revoked(home: Path) -> None:
         await sign_and_mine(player)
         await player.see("revoked: cr1q", "unlimited appro", "approval: cr1q")
         await player.wallet.run_action(APPROVALS)
-        await player.see("no approvals in force")
+        await player.see("no active approvals")
 
 
 async def test_previews_cover_collections_and_coins_that_come_back(home: Path) -> None:

@@ -111,3 +111,12 @@ async def test_the_palette_omits_keys_that_are_shadowed(start_still: Any) -> Non
             await pilot.press(view)
             (fault,) = (entry for entry in build_palette(app).group if entry.title.startswith("Cut, "))
             assert (fault.key == "f") == is_named
+
+
+async def test_escape_leaves_the_tip_field_so_that_digits_switch_screens(start_still: Any) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        await pilot.press("4")
+        app.screen.query_one("#mempool-ladder Input").focus()
+        await pilot.pause()
+        await pilot.press("escape", "1")
+        assert "g layout" in read_keys(app)

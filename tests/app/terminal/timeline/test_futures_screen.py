@@ -52,7 +52,7 @@ async def test_a_result_does_not_steal_keyboard_input(start_still: Start, monkey
         await pilot.press("6", "H")
         await app.wait_until(lambda: "None has ended yet" in str(app.run_shown.results))
         await pilot.press("question_mark")
-        assert "The same past, continued with other luck" in app.get_text()
+        assert "Each future continues from the same past" in app.get_text()
         await pilot.press("escape", *in_menu("Glossary"), *"rai")
         may_end.set()
         await app.wait_until(lambda: any("The Lab has the picture" in notice for notice in app.notices))

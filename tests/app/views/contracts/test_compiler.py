@@ -56,7 +56,7 @@ def test_imports_built_in_vyper_interfaces() -> None:
 @needs_vyper
 def test_aborts_a_compilation_that_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("app.views.contracts.compiler.TIMEOUT_S", 1)
-    with pytest.raises(CompileFailed, match=r"more than 1 seconds|ended from outside"):
+    with pytest.raises(CompileFailed, match=r"more than 1 seconds|was killed"):
         compile_vyper("a: uint256\n" * 5000)
 
 
@@ -110,7 +110,7 @@ def test_reports_malformed_compiler_output(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("script", "message"),
     [
-        pytest.param("import os; os.kill(os.getpid(), 9)", "ended from outside", marks=pytest.mark.needs("signals")),
+        pytest.param("import os; os.kill(os.getpid(), 9)", "was killed", marks=pytest.mark.needs("signals")),
         ("raise MemoryError", "ran out of memory"),
         ("""print('{"problems": [{"message": "MemoryError: "}]}')""", "ran out of memory"),
     ],

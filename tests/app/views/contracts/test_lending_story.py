@@ -42,7 +42,7 @@ def test_shows_the_opening_before_the_market_exists(simulation):
 def test_shows_an_unknown_price_before_the_first_reports(simulation):
     opened = next(at for at in range(0, 5 * MINUTE, SECOND) if "price" in get_fields(story_at(simulation, at)))
     story = story_at(simulation, opened)
-    assert "Too few reporters" in story.headline
+    assert "Too few prices" in story.headline
     assert get_fields(story)["price"].value == "unknown"
     assert get_fields(story)["reporter-1"].value == "○ nothing yet"
     assert get_fields(story)["borrower-6"].value == "not here yet"

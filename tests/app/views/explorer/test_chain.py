@@ -56,7 +56,7 @@ def test_finality_is_explained_with_its_kind_and_what_would_revert_it(story: Any
     assert status.state == "final"
     assert "final by depth" in status.words
     assert f"{status.confirmations} confirmations" in status.words
-    assert "and all on top of it again" in status.meaning
+    assert "and every later one" in status.meaning
     newest = get_block_status(world, world.tree.get_best(at_us), at_us)
     assert (newest.state, newest.words) == ("canonical", "1 of 6 confirmations")
     assert "after 5 more blocks" in newest.meaning

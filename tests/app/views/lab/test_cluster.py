@@ -129,6 +129,6 @@ def test_refuses_a_worker_of_another_release(sweep: Sweep, tmp_path: Path, diffe
         with start("distributed.cli.dask_worker", address, *PRIVATE, "--no-nanny", cwd=other, env=environment):
             machines.wait_for_workers(1, timeout=PATIENCE_S)
             result = sweep(address)
-    check_explained(result, "has another release of chainroom")
+    check_explained(result, "doesn't have this release of chainroom")
     assert "The Dask worker at tcp://127.0.0.1:" in result.stderr
     assert len((tmp_path / "quiet.csv").read_text().splitlines()) == 1

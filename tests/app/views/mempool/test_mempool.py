@@ -98,7 +98,7 @@ def test_the_box_of_the_queue_holds_what_the_next_block_then_takes() -> None:
     payer.run(1)
     mined = read()
     assert ([signed.id for signed in mined.ranked], mined.box.state) == (sent[4:], "holds")
-    assert mined.sentence.startswith("Nothing waits at n00.")
+    assert mined.sentence.startswith("No payments are pending at n00.")
 
 
 def test_the_queue_promises_no_block_in_a_halted_network() -> None:

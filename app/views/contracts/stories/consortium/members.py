@@ -29,8 +29,8 @@ GRANTED: Final = {
     Right.SEND: "More accounts at {who} may now send transactions.",
 }
 REVOKED: Final = {
-    Right.JOIN: "{who} may no longer connect. What was read before stays known.",
-    Right.READ: "{who} may no longer read the chain. What was read before stays known.",
+    Right.JOIN: "{who} may no longer connect, but keeps any data already read.",
+    Right.READ: "{who} may no longer read the chain, but keeps any data already read.",
     Right.PROPOSE: "{who} may no longer propose blocks.",
     Right.SEND: "Accounts at {who} may no longer send transactions.",
 }

@@ -118,7 +118,7 @@ async def test_shows_censorship_and_a_halt_on_the_smallest_screen(start_still: S
     async with start_still((80, 24), seconds=120) as (app, pilot):
         view = await open_view(app, pilot)
         await app.wait_until(lambda: "A 100" in app.get_text())
-        for words in ("decentralisation", "security", "service", "Newest blocks", "▸ grades"):
+        for words in ("decentralisation", "security", "service", "Share of expected", "▸ grades"):
             assert words in app.get_text()
         for node in range(12):
             app.submit(TurnByzantine(node, "censoring"))
@@ -167,7 +167,7 @@ async def test_arrows_and_enter_open_a_block_of_the_strip(start_still: Start) ->
         await pilot.press("enter")
         await app.wait_until(lambda: f"Block #{height - 2}" in app.get_text())
         await pilot.press("escape", "down")
-        await app.wait_until(lambda: view.query_one(VirtualTable).has_focus and "Newest blocks" in app.get_text())
+        await app.wait_until(lambda: view.query_one(VirtualTable).has_focus and "Share of expected" in app.get_text())
 
 
 async def test_no_card_says_that_nobody_can_halt_a_halted_chain(start_still: Start) -> None:
@@ -252,7 +252,7 @@ def test_samples_follow_reorgs() -> None:
         readings.read(60)
     before = readings.analysis.before["transactions"]
     titles = [choice.title for choice in build_choices(readings.analysis, "transactions")]
-    assert f"On the last branch that the network left, it was {format_value(before)}." in titles
+    assert f"On the most recently abandoned branch, it was {format_value(before)}." in titles
     fresh = Analysis(simulation, ["transfer_value"], is_read=False)
     found = dict[int, Any]()
     while (height := fresh.advance()) is not None:

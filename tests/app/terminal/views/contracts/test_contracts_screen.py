@@ -276,7 +276,7 @@ async def test_a_contract_is_written_deployed_and_shared(start_still, monkeypatc
         area.text = BROKEN.replace("a + c", "a + b")
         await pilot.press("ctrl+r")
         area.text += "\n"  # typed while it compiles
-        await app.wait_until(lambda: "you have changed the source" in app.get_text())
+        await app.wait_until(lambda: "you have edited it" in app.get_text())
         area.text = area.text[:-1]
         app.screen.query_one("#editor-name", Input).value = "my_sum"
         await pilot.click("#editor-compile")

@@ -55,7 +55,7 @@ async def test_every_experiment_produces_a_chart(start_still: Start, monkeypatch
         await pilot.press("right", "enter")
         await see("A hundred futures")
         await pilot.press("escape")
-        await see("futures in which it happens")
+        await see("number of futures with each outcome")
         await pilot.press("right", "enter")
         app.home.get_view("lab").query_one("Input").value = "40s"
         await pilot.press("c")

@@ -28,7 +28,7 @@ async def test_a_verb_and_then_whom_start_a_fault_whose_preview_is_true(start_st
         await pilot.press("f")
         assert len(list_titles(app)) == 6
         await pilot.press("enter")
-        assert "Cut off: whom?" in read(app)
+        assert "Cut off: which nodes?" in read(app)
         assert list_titles(app)[:2] == ["n00", "Half of the nodes"]
         await pilot.press(*"half")
         assert read(app).count("others wait with 6 of 12 members.") == 2

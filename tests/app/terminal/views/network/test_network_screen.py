@@ -59,6 +59,7 @@ async def test_selecting_a_node_updates_the_panel_and_g_changes_the_layout(start
         for _ in range(3):
             seen.append(shown.node_layout)
             await pilot.press("g")
+            assert shown.border_subtitle == shown.node_layout
         assert seen == ["map", "graph", "ring"]
         assert shown.node_layout == "map"
 

@@ -598,7 +598,7 @@ async def test_an_attack_reverses_a_payment_to_the_user(home: Path) -> None:
         await player.advance_until(
             lambda: "gone" in describe_attack(player.session.simulation.world, player.session.now_us).text
         )
-        await player.see("just without this payment. Your shop", "but the 30 coins are gone.")
+        await player.see("that leaves out this payment. Your shop", "but the 30 coins are gone.")
         await player.press("3")
         await player.see("✖ replaced", "+30")
         await player.press("question_mark")
