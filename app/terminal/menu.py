@@ -52,7 +52,7 @@ NO_MINING: Final = "Under this protocol, a node can't choose when it makes a blo
 IN_OTHER_VIEW: Final = 0.85
 """The weight in a search of a command that leads to another view."""
 ON_OTHER_PAGE: Final = 0.8
-TOUR: Final = "In a new network: make a payment, see it undone, and try another protocol."
+TOUR: Final = "Start a new network, make a payment, see it undone, and try another protocol."
 Entries = dict[str, MenuEntry]
 """By the id of the command."""
 
@@ -83,7 +83,7 @@ def build_menu(app: WalletProgram) -> MenuEntry:
         *_iter_groups(app, general),
     ]
     everything = MenuEntry(
-        "All commands", "Everything else, by subject.", group=tuple(group for group in groups if group.group)
+        "All commands", "Browse all commands by topic.", group=tuple(group for group in groups if group.group)
     )
     title = "Menu" if entity is None else _name(app, entity)
     return MenuEntry(title, group=(*first, everything), unlisted=tuple(_iter_absent(app)))

@@ -47,7 +47,7 @@ def _explain_labelling(now: Situation) -> str:
 def _explain_following(now: Situation) -> str:
     from app.terminal.timeline.follow import FollowPage
 
-    return "You are following it." if isinstance(now.screen, FollowPage) else ""
+    return "You are already following this payment." if isinstance(now.screen, FollowPage) else ""
 
 
 def _explain_undoing(now: Situation) -> str:
@@ -78,7 +78,7 @@ def _explain_stopping(now: Situation) -> str:
 
 
 def _explain_permitting(now: Situation) -> str:
-    return "This network is public, so everyone may do everything." if now.app.world.access.is_public else ""
+    return "This network is public, so no permissions are needed." if now.app.world.access.is_public else ""
 
 
 def _explain_exporting(now: Situation) -> str:

@@ -42,7 +42,7 @@ from chain.units import TimeUs
 
 POLL_INTERVAL_S: Final = 0.05
 """Interval between looks whether the user is done with a dialog of the run that is to be left."""
-BRANCH_CANCELLED: Final = "The branch is cancelled."
+BRANCH_CANCELLED: Final = "Branching was cancelled."
 BRANCH_NOTICE_S: Final = 10.0
 NOTICE_AFTER_S: Final = 1.0
 """Delay before a message about a run that takes long to open."""
@@ -94,7 +94,7 @@ class Switcher:
         if not await self._begin_future(at_us, build, lambda: session.cursor_us == at_us):
             return
         app.show_notice(
-            f"A new future begins here. {self._describe_way_back()}", lasts_s=BRANCH_NOTICE_S, is_answer=True
+            f"You are now in a new future. {self._describe_way_back()}", lasts_s=BRANCH_NOTICE_S, is_answer=True
         )
 
     def _describe_way_back(self) -> str:
@@ -139,7 +139,7 @@ class Switcher:
                 await self._autosave.save_future()
         if session is not app.session or not is_wanted():
             way = describe_way(app, "run.branch")
-            app.show_notice(f"There is no branch, because you went to another moment. Press {way} to branch here.")
+            app.show_notice(f"No branch was created because you moved to another moment. Press {way} to branch here.")
             return False
         future = session.branch(run, at_us)
         future.tag.label = label
@@ -313,7 +313,7 @@ class Switcher:
         left = app.run_shown
         self._enter(session)
         if session.is_lesson and left.simulation.log and not left.is_lesson:
-            app.show_notice("This lesson has a network and coins of its own. Yours are kept.")
+            app.show_notice("This lesson has its own network and coins. Yours are not affected.")
         app.futures = [session]
         calm_collector(app)
         app.follow_run()

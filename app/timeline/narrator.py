@@ -55,7 +55,7 @@ class Narrator:
     def plan(self, text: str) -> None:
         """Plan an action for now, or for later, as in ``30s stop n03``. Raises CommandRefused, InvalidInput."""
         if text and self.session.replay is not None:
-            raise CommandRefused("session/replay", "This is a recording, so it takes no actions")
+            raise CommandRefused("session/replay", "This is a recording, so you can't change it")
         if text and not text[0].isdigit():
             text = f"0s {text}"
         actions = parse_actions([text] if text else [])

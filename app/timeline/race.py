@@ -37,8 +37,8 @@ IDLE_US: Final = MINUTE
 """The time that is shown if there is no payment, or if one only waits."""
 _AFTER_UNDOING: Final[dict[Stage, str]] = {
     "dropped": " for good",
-    "in a block again": ", then includes it anew",
-    "final": ", then includes it anew",
+    "in a block again": ", then includes it again",
+    "final": ", then includes it again",
 }
 
 
@@ -219,7 +219,7 @@ class Race:
         for name, run in zip(self.names, self.runs, strict=True):
             blocks = plural(get_canonical(run.ahead.world, at_us).height, "block")
             counts.append(f"{name} has {blocks} ({get_finalized(run.ahead.world, at_us).height} final)")
-        return f"There is no payment of yours to compare yet: after {format_span(at_us)}, {' and '.join(counts)}."
+        return f"You have no payments to compare yet: after {format_span(at_us)}, {' and '.join(counts)}."
 
 
 def _is_sooner_unclear(one: PaymentCourse, other: PaymentCourse) -> bool:

@@ -120,12 +120,14 @@ def find_scene(session: Session, address: Address | None, node: NodeId, *, has_r
     if not fits(session) or (session.replay is not None and not has_raced):
         return None
     if session.is_over:
-        return Scene(Step.SHARE, "That was your story. One line of text holds all of it.", "Share it")
+        return Scene(Step.SHARE, "That was your story. You can share it as a single line of text.", "Share it")
     if session.replay is not None:
-        return Scene(Step.WATCHING, "Your story, computed again from what you did.")
+        return Scene(Step.WATCHING, "This is your story, replayed from your actions.")
     if has_raced:
         return Scene(
-            Step.WATCH, "The run in which you paid is saved. Its replay takes about half a minute.", "Watch your story"
+            Step.WATCH,
+            "Your run is saved, with its payments. Replaying it takes about half a minute.",
+            "Watch your story",
         )
     return _Reader(session, address, node).read()
 
@@ -151,7 +153,7 @@ class _Reader:
         standing = [view for view in map(views.get, sent) if not view.is_void]
         first = next((view for view in standing if self._find_cut(view.submission.submitted_us) is None), None)
         if first is None and self._find_cut(self.at_us) is not None:
-            return Scene(Step.MEND, "The network is cut. A first payment needs a whole one.", "Heal the network")
+            return Scene(Step.MEND, "The network is cut. Heal it before your first payment.", "Heal the network")
         if first is None:
             return self._offer_payment(Scene(Step.PAY, "Your coins have arrived.", _name_payment(FIRST_PAYEE)))
         if isinstance(first.obstacle, reasons.Outage) and first.standing != "final":
@@ -181,7 +183,7 @@ class _Reader:
     def _offer_payment(self, scene: Scene) -> Scene:
         """Return a scene that leads to a payment, once there are a key and coins for it."""
         if self.address is None:
-            text = "Your last key is gone. To pay, you need a new one." if self.funded else "To pay, you need a key."
+            text = "Your previous key is gone. You need a new one to pay." if self.funded else "To pay, you need a key."
             return Scene(Step.KEY, text, "Make a key")
         balance = compute_account(self.world, self.node, self.at_us, self.address, 1).balance
         needed = (SUGGESTED_COINS + 1) * COIN
@@ -209,24 +211,26 @@ class _Reader:
         if paid_in is None or paid_in is TransactionViews(self.world, self.at_us).get(view.submission).block:
             return self._offer_race("The network healed too early to undo your payment.", view.id)
         if view.block is paid_in:
-            return Scene(Step.AWAIT_REORG, "The links are open. Now one chain has to give way.", payment=view.id)
+            return Scene(Step.AWAIT_REORG, "The links are restored. Now one chain has to give way.", payment=view.id)
         undone = f"Block #{paid_in.height}′ went stale, which undid your payment."
         if view.is_waiting:
             # Another node may have mined it again already, which the page above shows.
             return Scene(Step.UNDONE, f"{undone} It is back in your node's mempool.", "See what happens next", view.id)
-        end = "No other block took it." if view.block is None else f"Block #{view.height} has included it again."
+        end = "No other block included it." if view.block is None else f"Block #{view.height} has included it again."
         return self._offer_race(f"{undone} {end}", view.id)
 
     def _await_lead(self, view: TransactionView) -> Scene:
         if view.is_void:
             return Scene(Step.HEAL, "This payment can no longer get into a block.", "Heal the network", view.id)
         if view.block is None:
-            return Scene(Step.AWAIT_BLOCK, "Only your side has this payment. Its miners look for a block.", "", view.id)
+            return Scene(
+                Step.AWAIT_BLOCK, "Only your side has this payment. Its miners are working on a block.", "", view.id
+            )
         own = get_node_head(self.world, self.node, self.at_us)
         lead = get_canonical(self.world, self.at_us).height - own.height
-        paid = f"On your side, it is paid: block #{view.height} has it."
+        paid = f"On your side, the payment is in block #{view.height}."
         if lead < SAFE_LEAD or self.at_us < view.block.published_us + PAID_US:
-            return Scene(Step.AWAIT_LEAD, f"{paid} But the others mine, too.", payment=view.id)
+            return Scene(Step.AWAIT_LEAD, f"{paid} But the others are mining too.", payment=view.id)
         text = f"{paid} But the others' chain is {plural(lead, 'block')} longer."
         return Scene(Step.HEAL, text, "Heal the network", view.id)
 

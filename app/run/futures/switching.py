@@ -213,7 +213,7 @@ class ProtocolSwitch:
             self.notes.append(f"Mining into your wallet wasn't carried over. {to_sentence(self._mining_refusal)}")
         if self._stand_in_units:
             coins = format_coins(self._stand_in_units, self.original.world.setup.ledger, 4)
-            self.notes.append(f"The faucet sent you {coins} in place of coins that you had mined.")
+            self.notes.append(f"The faucet sent you {coins} to replace the coins that you had mined.")
         for text, count in self._left_out.items():
             times = f" {count} times" if count > 1 else ""
             self.notes.append(f"Left out{times}: {text}.")
@@ -234,7 +234,7 @@ class ProtocolSwitch:
             self.notes.append(f"Your coins didn't arrive here, so the faucet sent you {format_coins(amount, ledger)}.")
         yield from self._wait_for_coins(unpaid)
         if self._list_empty(list(owed)):
-            self.notes.append("Your coins have not reached your node here yet.")
+            self.notes.append("Your coins haven't reached your node in this run yet.")
 
     def _wait_for_coins(self, addresses: list[Address]) -> Iterator[None]:
         end_us = self.simulation.now_us + HOLD_BLOCKS * self._interval_us

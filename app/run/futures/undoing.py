@@ -18,7 +18,7 @@ from chain.units import Hash, TimeUs
 
 MAX_NAMED: Final = 4
 """Later actions that are named one by one."""
-ONLY_HERE: Final = "Only a simulator can undo a payment; a real wallet can only cancel one while it still waits."
+ONLY_HERE: Final = "Only a simulator can undo a payment; a real wallet can only cancel one while it is still pending."
 
 
 class Undoing(NamedTuple):

@@ -30,7 +30,7 @@ _MEANINGS: Final[dict[Source, str]] = {
     "uncle reward": "A block that lost a fork still earns part of the subsidy if a later block names it as an uncle.",
     "reward": "The protocol pays this on top of the subsidy.",
     "withdrawal": "Stake returns to its owner some time after it was withdrawn.",
-    "set balance": "A test has changed the balance directly, without a transaction.",
+    "set balance": "A test changed the balance directly, without a transaction.",
 }
 
 
@@ -101,7 +101,7 @@ def describe_outcome(income: Income) -> str:
     fork = "It has lost the fork." if income.state == "lost" else "Its fork isn't decided yet."
     earner = income.credits[-1].earner
     if earner is None:
-        return f"{name} {past}. {fork} Only blocks on the chain pay."
+        return f"{name} {past}. {fork} Only blocks on the chain earn a reward."
     if earner is not block:
         fork += f" Its uncle was block {earner.height}, whose reward depends on the branch that wins."
     return f"{name} {past}. {fork} {describe_earning(known, earner, 'It' if earner is block else 'That block')}"
@@ -111,7 +111,7 @@ def _describe_risk(income: Income) -> str:
     side = income.views.find_side(income.block)
     if side is None:
         return ""
-    lack = "Nodes beyond the split don't have it" if side == "split" else "The main chain doesn't have it"
+    lack = "Nodes across the split don't have it" if side == "split" else "The main chain doesn't have it"
     is_for_good = side == "split" and income.state == "final" and not get_promise(income.known.world).depth
     return f"{lack}." if is_for_good else f"{lack}, so this reward may still be lost."
 

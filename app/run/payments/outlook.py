@@ -51,7 +51,7 @@ class Outlook(NamedTuple):
         if self.is_manual:
             return "the next block made" if blocks == 1 else where
         if self.interval_us is None:
-            return "no estimate" if is_short else "no estimate, as the network is disturbed"
+            return "no estimate" if is_short else "no estimate while the network is disrupted"
         wait_us = blocks * self.interval_us + self.extra_us
         span = f"~{round(wait_us / SECOND)} s" if SECOND <= wait_us < 100 * SECOND else f"~{format_span(wait_us)}"
         return span if is_short else f"{span}, {where}"

@@ -29,7 +29,7 @@ from chain.simulation.world import World
 from chain.units import SECOND, Hash
 
 YOU: Final = "You"
-DECLINED: Final = "The token answered “false” and moved nothing, so only the fee was paid."
+DECLINED: Final = "The token returned “false” and moved nothing, so only the fee was paid."
 STATE_MARKS: Final[dict[State, tuple[str, Tone]]] = {
     "final": ("✔", "final"),
     "confirmed": ("✓", "good"),
@@ -118,7 +118,7 @@ def describe_deed(view: TransactionView, holders: Holders, who: str = "", functi
     }
     done, deed = (template.format(**values) for template in _DEEDS[kind])
     if view.is_waiting and view.is_undone:
-        return f"{deed} is undone, and waits again"
+        return f"{deed} was undone and is pending again"
     if view.is_waiting and (view.undecided_block or view.block_elsewhere):
         return f"{deed} is not confirmed yet"
     return _OUTCOMES[state].format(deed=deed) if state in _OUTCOMES else done
@@ -206,13 +206,13 @@ def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str
     node = name_own_node(view, is_yours=is_yours)
     if own.block is network.block:
         if own.side is not None:
-            return "Nodes beyond the split don't have this block."
+            return "Nodes across the split don't have this block."
         return "It is already final for other nodes." if network.standing == "final" != own.standing else ""
     if own.block is None:
         return f"The main chain has it in block {network.height}, but {node}'s chain doesn't."
     if network.block is not None:
         return f"The main chain has it in another block, at height {network.height}."
-    return f"The main chain doesn't have it, so it is undone if {node} switches to that chain."
+    return f"The main chain doesn't have it, so it will be undone if {node} switches to that chain."
 
 
 # Why -----------------------------------------------------------------------------------------------------------------
@@ -291,20 +291,31 @@ def _describe_hindrance(reason: reasons.Hindrance, world: World) -> str:
     match reason:
         case reasons.BelowBaseFee(fee_cap, base_fee):
             offered, asked = (format_per_gas(price, ledger) for price in (fee_cap, base_fee))
-            return f"It offers at most {offered}, and the base fee is {asked}."
+            return f"It offers at most {offered}, but the base fee is {asked}."
         case reasons.TooFewCoins(max_cost, available):
             cost, left = (format_coins(amount, ledger) for amount in (max_cost, available))
-            return f"It may cost {cost}, and the sender has {left} left for it."
+            return f"It may cost {cost}, but the sender has only {left} available."
         case reasons.EarlierNonce(nonce, awaited, cause):
             if cause is None:
-                return f"Its nonce {nonce} waits for nonce {awaited}, which the node has not received."
-            return f"Its nonce {nonce} waits for nonce {awaited}, which is held up. {describe_reason(cause, world)}"
+                return f"It has nonce {nonce} and is waiting for nonce {awaited}, which the node has not received."
+            return (
+                f"It has nonce {nonce} and is waiting for nonce {awaited}, which is held up. "
+                f"{describe_reason(cause, world)}"
+            )
         case reasons.Outbid(rank, waiting, blocks):
             if blocks is None:
-                return f"It is number {rank} of {waiting} waiting, and higher tips fill the next blocks."
-            return f"It is number {rank} of {waiting} waiting, and higher tips go first. That is {blocks} blocks away."
+                return (
+                    f"It is number {rank} of {waiting} waiting, and transactions with higher tips will fill the next "
+                    "blocks."
+                )
+            return (
+                f"It is number {rank} of {waiting} waiting, and higher tips go first. Its turn is {blocks} blocks away."
+            )
         case reasons.CrowdedOut(capacity):
-            return f"The mempool is full with {plural(capacity, 'transaction')}, and its tip displaces none."
+            return (
+                f"The mempool is full ({plural(capacity, 'transaction')}), and this one's tip is too low to displace "
+                "any."
+            )
         case reasons.NotHeld(node):
             return f"{_name(world, node)} no longer holds it, but other nodes may."
 
@@ -318,7 +329,7 @@ def _describe_course(reason: reasons.UsualCourse, world: World) -> str:
         case reasons.NotReceived(node):
             return f"{_name(world, node)} has not received it yet."
         case reasons.ManualMining():
-            return "It waits until somebody mines a block."
+            return "It is waiting for someone to mine a block."
         case reasons.Undecided(height):
             return f"It is in a block at height {height} that the network has not decided on."
         case reasons.Confirming(confirmations, needed):
@@ -340,7 +351,7 @@ def _describe_ending(reason: reasons.Ending) -> str:
                 return f"Transaction {shorten_hash(rival)} has the same nonce, {nonce}, and took its place."
             return f"Transaction {shorten_hash(rival)} has the same nonce, {nonce}, and is in block #{height}."
         case reasons.Expired(expiry_us):
-            return f"No block took it within {format_span(expiry_us)}, so the mempools have dropped it."
+            return f"No block included it within {format_span(expiry_us)}, so the mempools have dropped it."
         case reasons.Reverted(error, output):
             cause = clean(Abi().explain_revert(output) if output else error, 200)
             return f"It failed ({cause}), so only the fee was paid."

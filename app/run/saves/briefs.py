@@ -7,7 +7,7 @@ from typing import Final
 
 SCENARIO_BRIEFS: Final = {
     "attack-access": "the owner is set without a check",
-    "attack-censorship": "a cartel leaves all payments out",
+    "attack-censorship": "a cartel censors all payments",
     "attack-collusion": "validators vote for two rival blocks",
     "attack-double-spend": "a miner with a majority undoes a payment",
     "attack-eclipse": "a shop is shown a false chain",
@@ -28,7 +28,7 @@ SCENARIO_BRIEFS: Final = {
     "classroom-hybrid": "a private chain, anchored in a public one",
     "classroom-pos": "twelve validators under proof of stake",
     "classroom-private": "a consortium of nine under Raft",
-    "crowdfunding": "all the money or none",
+    "crowdfunding": "all-or-nothing fundraising",
     "dao": "members vote with their shares",
     "eos": "21 elected producers, two blocks a second",
     "escrow": "a contract holds a buyer's money",
@@ -65,7 +65,7 @@ RECORDING_BRIEFS: Final = {
     "a-recall": "mouldy grain is traced",
     "a-rush": "full blocks, and rising fees",
     "a-token-is-born": "a founder sells a token",
-    "censored": "validators leave payments out",
+    "censored": "validators censor payments",
     "cut-in-half": "a cable breaks",
     "first-payment": "Omar pays Ines",
     "half-the-miners-leave": "the difficulty adapts",

@@ -28,8 +28,8 @@ def describe_class_left(saves: Saves, name: str) -> str:
     command = name_serve(saves, "--class", "--resume", record.id)
     loss = "No other save has the class's latest coins and payments. " if _is_only_network(saves, name, record) else ""
     return (
-        f"{loss}The names and answers of the class {record.title} stay. To delete them too, press “Delete this class” "
-        f"on the teacher's page, after: {command}"
+        f"{loss}The names and answers of the class {record.title} are kept. To delete them too, press “Delete this "
+        f"class” on the teacher's page after running: {command}"
     )
 
 
@@ -61,7 +61,7 @@ def erase_save(saves: Saves, confirmed: SaveEntry) -> Path:
             delete_abandoned(saves.directory, lambda other: _is_part(other, document))
         erase_snapshots(saves)
     except StorageError as error:
-        saves.on_notice(f"The save is deleted, but a copy of its run may remain. {error}")
+        saves.on_notice(f"The save was deleted, but a copy of its run may remain. {error}")
     return path
 
 

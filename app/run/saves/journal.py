@@ -249,8 +249,8 @@ class Abandoned(NamedTuple):
     def describe(self) -> str:
         """Return the problem as a message."""
         if self.document:
-            return f"An earlier run could not be saved. Its journal is kept: {self.problem}"
-        return f"A journal could not be read completely, and is kept: {self.problem}"
+            return f"An earlier run could not be saved. Its journal has been kept: {self.problem}"
+        return f"A journal could only be read in part, so its file has been kept: {self.problem}"
 
 
 class _JournalContent(NamedTuple):

@@ -128,7 +128,7 @@ def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf
             saved_s = min(written_s, time.time())
             replace_save(saves, LAST, put_tag(document, tag), Remains(aside), saved_s=saved_s, other_tables=tables)
     except ChainroomError as error:
-        return f"The run is not saved: {error}."
+        return f"The run could not be saved: {error}."
     return ""
 
 
@@ -140,10 +140,10 @@ def _read_previous(saves: Saves) -> SaveDocument | None:
         pass
     except NewerFile:
         name = saves.move_aside(LAST, "last of another release")
-        saves.on_notice(f"The previous run is from another release. It is kept as the save “{name}”.")
+        saves.on_notice(f"The previous run is from another release. It has been saved as “{name}”.")
     except DamagedFile:
         kept = set_aside(saves.directory / f"{LAST}.json", "unreadable")
-        saves.on_notice(f"The previous run cannot be read. Its file is kept as {kept}")
+        saves.on_notice(f"The previous run cannot be read. Its file has been kept as {kept}")
     return None
 
 
@@ -430,7 +430,7 @@ def open_session(
         except MissingFile:
             pass
         except (DamagedFile, NewerFile) as error:
-            saves.on_notice(f"{error}. A new run begins.")
+            saves.on_notice(f"{error}. Starting a new run instead.")
     if not isinstance(wanted, dict):
         return build_session(wanted, seed, None)
     session = continue_document(wanted, on_progress, sys.maxsize)

@@ -138,15 +138,17 @@ class RunList:
         if holds_lesson(self.entries[name].summary) and not class_left:
             loss = ", and so will your progress and mark in this lesson, unless another save has them"
         what = f"“{row.name}”"
-        stays = "Your keys and your other runs stay as they are."
+        stays = "Your keys and your other runs are not affected."
         if row.run is not None and row.save is not None:
             what = f"The {'run' if is_run else 'save'} {what}"
-            stays = "Its save stays, unless you delete both." if is_run else "Its run stays, and can be continued."
+            stays = (
+                "Its save is kept unless you delete both." if is_run else "Its run is kept, and you can continue it."
+            )
         if is_run and row.run is not None and row.run.tag.id == self.own_id:
             what = f"This is your own network. {what}"
         if is_run and row.run is not None and is_open(self._saves.directory, row.run.tag.id):
             return f"{what} is open in another chainroom, which will save it again. Close it there first. {stays}"
-        return f"{what} will be deleted for good{loss}. {stays}\n\n{class_left}".rstrip()
+        return f"{what} will be permanently deleted{loss}. {stays}\n\n{class_left}".rstrip()
 
     def _add_rows(self, rows: Sequence[Row]) -> None:
         own_family = next((row.run.tag.family for row in rows if row.run and row.run.tag.id == self.own_id), None)

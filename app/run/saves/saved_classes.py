@@ -133,7 +133,9 @@ def _list_requested(records: Sequence[ClassRecord], wanted: str) -> list[ClassRe
     by_name = (record for record in records if record.name.casefold() == wanted.casefold())
     found = [*(record for record in records if record.id == wanted), *by_name]
     if not found:
-        raise UnknownName(wanted, f"There is no saved class {wanted}", "Leave out --resume for the latest one.")
+        raise UnknownName(
+            wanted, f"There is no saved class {wanted}", "Leave out --resume to continue the latest class."
+        )
     return found[:1]
 
 
@@ -150,7 +152,9 @@ def continue_class(saves: Saves, record: ClassRecord, state: SavedState, on_prog
     try:
         session = continue_state(saves, state, on_progress)
     except InvalidReplay as error:
-        text = f"The class can't be continued: {error}. It stays saved; 'serve --class --new' begins a new one."
+        text = (
+            f"The class can't be continued: {error}. It is still saved. To start a new one, use 'serve --class --new'."
+        )
         raise InvalidReplay(text) from None
     return seat_class(session, record)
 
@@ -235,7 +239,7 @@ def open_class(
             session = continue_class(saves, record, present, on_progress)
             return seat_class(session, record, nodes if settings or is_named else 0)
         elif class_id:
-            raise MissingFile(f"The class {record.id} has other settings. Only network.nodes can be raised.")
+            raise MissingFile(f"The class {record.id} has different settings. You can only increase network.nodes.")
     return build_session(size_for_class(wanted, settings), seed, None)
 
 

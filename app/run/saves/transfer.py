@@ -146,9 +146,11 @@ def import_record(saves: Saves, document: SaveDocument, network: Side | None = N
         chosen, other = (here, arrived) if network == "here" else (arrived, here)
         return ImportedClass(_choose_network(saves, chosen, other))
     if not is_migrated(record, document):
-        saves.on_notice(f"The class {record.title} gets the file's answers when it is next opened.")
+        saves.on_notice(f"The class {record.title} will receive the file's answers when it is next opened.")
     elif here is not None and is_later(here, arrived) and (here.sittings != arrived.sittings or not here.sittings):
-        saves.on_notice(f"This computer has a newer copy of the class {record.title}, so its network continues.")
+        saves.on_notice(
+            f"This computer has a newer copy of the class {record.title}, so that copy's network will be used."
+        )
     has_choice = here is not None and not (includes(here, arrived) or includes(arrived, here))
     if has_choice:
         with suppress(StorageError), hold_class(saves, record.id):  # an open class stays in its network anyway

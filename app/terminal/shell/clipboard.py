@@ -11,7 +11,7 @@ from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program, find_page
 
 ASKED: Final = "Asked the terminal to copy"
-BY_HAND: Final = "Select it with the mouse while you hold shift (on a Mac, fn or option), or write it to a file."
+BY_HAND: Final = "Hold shift (fn or option on a Mac) and select the text with the mouse, or write it to a file."
 AGAIN_S: Final = 60.0
 """Time to try pasting, and to come back."""
 

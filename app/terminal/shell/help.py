@@ -28,34 +28,42 @@ _TITLES = {
 }
 """Titles for parts that have none and whose class name would be unclear."""
 ABOUT = {
-    "NetworkMap": "Every dot is a node, a computer with a copy of the chain. Its shape and colour say which newest "
-    "block it has; ○ is switched off. A bright dot with a tail is a block on the link it really takes, a dim one a "
-    f"payment; a ring is a block just found, ✕ a cut link. "
-    f"Press {name_key('app.glossary')} outside this help for all terms.",
-    "NetworkView": "Where the nodes are, what travels between them, and one node's own view of it.",
-    "NodePanel": "One node's own view: head, hash rate, mempool, peers, rewards, then what it saw, newest first.",
-    "LiveStrip": "The chain grows to the right. A dot is a transaction, and ◆ one of yours. "
-    "★ marks a block that you have mined. ✔ marks a final block, and "
-    "′ one that is not on the chain. Dashed boxes are still to come. Several rows are a fork, and "
-    "letters tell several blocks of one height apart.",
-    "TransportBar": "Playback controls and the timeline, at whose cursor all screens show the run. Marks: ◇ fork, "
-    "✕ fault, ▲ change, ⚑ bookmark.",
-    "NodePage": "Everything this node knows, and commands to change it.",
-    "CreateWallet": "A new wallet: its recovery phrase, then its password.",
-    "RestoreWallet": "Restores a wallet from its recovery phrase.",
-    "AccountDialog": "Adds an account of your own, or an address to watch.",
-    "ContactDialog": "Saves a name for an address.",
-    "RecipientDialog": "Recipients: your address book, your own accounts and the people in the run.",
-    "ReviewDialog": "What you are about to sign, in full.",
-    "UnlockDialog": "Opens the wallet with its password.",
-    "ProposalDialog": "A payment that needs several signatures, and who has signed.",
-    "TextDialog": "A text to read, to copy or to fill in.",
-    "CourseMap": "The units of the course. Type to search all lessons.",
-    "GuessDialog": "A question of the lesson or of your teacher. Choose an answer.",
-    "Dialog": "A question over the page.",
-    "FirstRunScreen": "The first steps: the tour, a lesson, or a look around.",
-    "rights": "A row per node, a column per right: ✓ it has the right, ✗ it doesn't, ~ only some accounts there do.",
-    "SendForm": "Enter recipient, amount and speed. You can review everything before you sign.",
+    "NetworkMap": (
+        "Every dot is a node, a computer with a copy of the chain. Its shape and colour show which block is its "
+        "newest; ○ means it is switched off. A bright dot with a tail is a block travelling along a link, and a dim "
+        "one is a payment. A ring marks a newly found block, and ✕ a cut link. To look up a term, close this help, "
+        f"then press {name_key('app.glossary')}."
+    ),
+    "NetworkView": "This screen shows where the nodes are, what travels between them, and what one node sees.",
+    "NodePanel": "This panel shows one node's head, hash rate, mempool, peers and rewards, followed by its latest events.",
+    "LiveStrip": (
+        "The chain grows to the right. A dot is a transaction, and ◆ one of yours. ★ marks a block that you have "
+        "mined. ✔ marks a final block, and ′ one that is not on the chain. Dashed boxes are still to come. Parallel "
+        "rows show a fork, and letters distinguish blocks at the same height."
+    ),
+    "TransportBar": (
+        "These are the playback controls. Every screen shows the run at the timeline's cursor. Marks: ◇ fork, ✕ "
+        "fault, ▲ change, ⚑ bookmark."
+    ),
+    "NodePage": "See everything this node knows, and control the node.",
+    "CreateWallet": "Create a wallet by writing down its recovery phrase and choosing a password.",
+    "RestoreWallet": "Restore a wallet from its recovery phrase.",
+    "AccountDialog": "Add an account of your own, or an address to watch.",
+    "ContactDialog": "Save a name for an address.",
+    "RecipientDialog": "Choose a recipient from your address book, your own accounts or the people in the run.",
+    "ReviewDialog": "Check the full details of what you are about to sign.",
+    "UnlockDialog": "Enter your password to unlock the wallet.",
+    "ProposalDialog": "This payment needs several signatures. You can see who has signed so far.",
+    "TextDialog": "Read, copy or fill in the text.",
+    "CourseMap": "These are the units of the course. Type to search all lessons.",
+    "GuessDialog": "Choose an answer to this question from the lesson or your teacher.",
+    "Dialog": "Answer or close this dialog to return to the page.",
+    "FirstRunScreen": "To get started, take the tour, open a lesson or look around.",
+    "rights": (
+        "Each row is a node and each column a permission. ✓ means granted, ✗ not granted, and ~ granted to only some "
+        "of the node's accounts."
+    ),
+    "SendForm": "Enter the recipient, amount and speed. You can review everything before you sign.",
 }
 """Descriptions by ID or class name. The default is the first line of the class's docstring."""
 
@@ -112,7 +120,10 @@ def build_sections(screen: Screen[Any]) -> list[Section]:
             sections.append((_get_title(node), _get_sentence(node), rows))
         if is_screen:
             break
-    run = "The right end of the timeline is now; everything left of it is history, which can be read but not changed."
+    run = (
+        "The right end of the timeline is the present. Everything to its left is history, which you can view but not "
+        "change."
+    )
     return [
         *sections,
         ("The run", run if _is_offered(screen, "run.live") else "", _get_spec_rows(screen, RUN, taken)),

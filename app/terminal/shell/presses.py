@@ -22,11 +22,11 @@ MOMENT_S: Final = 0.5
 """Time in which nobody can read a question and answer it, and longest time between the halves of a double press."""
 QUIT, *_ = get_command("app.quit").key.split(",")
 DROPPED: Final = {
-    "enter": "That enter came too fast to count. Wait a moment, then press it again.",
-    "click": "That click came too fast to count. Wait a moment, then click again.",
-    QUIT: f"The {QUIT} came in the middle of a word, so it didn't quit.",
-    "held": "Your keys were dropped, because the run is still being opened.",
-    "alphabet": "Keys are Latin letters here. Switch your keyboard to English, or use the arrows and f10.",
+    "enter": "You pressed enter too soon. Wait a moment, then press it again.",
+    "click": "You clicked too soon. Wait a moment, then click again.",
+    QUIT: f"You typed {QUIT} in the middle of a word, so chainroom didn't quit.",
+    "held": "Your key presses were ignored because the run is still opening.",
+    "alphabet": "Shortcuts use Latin letters. Switch your keyboard to English, or use the arrows and f10.",
 }
 """What the user is told about a dropped press."""
 

@@ -19,8 +19,10 @@ from chain.units import TimeUs
 
 CAPTION_LETTERS: Final = 200
 NOTE_LETTERS: Final = 1000
-NEW: Final = "A caption is shown on this screen, with what is selected now. Without one, esc keeps just the bookmark."
-NO_SCREEN: Final = "A caption can't return to this page, so it is shown on whichever screen is open."
+NEW: Final = (
+    "Your caption will appear with the current screen and selection. Press esc to add a bookmark without a caption."
+)
+NO_SCREEN: Final = "A caption can't reopen this page, so it will appear on whichever screen is open."
 
 
 def ask_caption(app: WalletProgram) -> None:
@@ -94,8 +96,8 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
         hint = "only for you: presenter mode hides it"
         fields.append(Field("note", "note", bookmark.note, hint, is_optional=True, max_length=NOTE_LETTERS))
     others = [
-        FormButton("Remove", remove, tooltip="Delete this mark, with its caption."),
-        FormButton("Add another", add_another, tooltip="Save, and write a further caption for this moment."),
+        FormButton("Remove", remove, tooltip="Delete this mark and its caption."),
+        FormButton("Add another", add_another, tooltip="Save this caption and write another for the same moment."),
     ]
     title = f"Bookmark at {format_clock(bookmark.time_us)}"
     form = Form(title, _describe(session, bookmark, location), fields, "Save", act=save, others=others)

@@ -192,7 +192,7 @@ class FollowPage(RunScreen):
         self._pacer.release()
         self._words_pace.reset()
         self.rail.show(self.rail.heading, tuple(RailStop(stop.name, "ahead") for stop in self.rail.stops))
-        self.card.show(Caption("Not signed", "accent", "At this moment of the run, the transaction doesn't exist."))
+        self.card.show(Caption("Not signed", "accent", "The transaction doesn't exist at this point in the run."))
         self.map.show(self._presenter.build_network(session.cursor_us))
         self.strip.show(ChainPicture())
 
@@ -208,7 +208,7 @@ class FollowPage(RunScreen):
         if self._offers_healing():
             return f"Press {_name_key('thing.open')} to heal the network."
         if not session.is_playing:
-            return f"Paused. Press {_name_key('run.pause')} to go on."
+            return f"Paused. Press {_name_key('run.pause')} to continue."
         if get_interval_us(world) is None and session.is_live and journey.stage in (Stage.MEMPOOL, Stage.CONFIRMING):
             return f"Press {_name_key('do.mine')} to mine a block."
         return ""

@@ -85,7 +85,7 @@ async def sample_futures(app: WalletProgram) -> None:
     setup = f"Simulated: this run, continued from {name_time(at_us)} to {name_time(until_us)}."
     left_out = describe_left_out(session.simulation.world, later)
     found = []
-    session.results[FUTURES] = ExperimentResult(f"Simulating {COUNT} futures. None has ended yet.")
+    session.results[FUTURES] = ExperimentResult(f"Simulating {COUNT} futures: 0 finished.")
     app.show()
     while (facts := await _wait_for_next(results, session, FUTURES)) is not None:
         found.append(facts)
@@ -97,7 +97,7 @@ async def sample_futures(app: WalletProgram) -> None:
     text = join_sentences(answer, setup, left_out)
     session.results[FUTURES] = summarize_futures(summary, text)
     if session is not app.run_shown or page is not app.screen:  # a dialog would take what is typed there
-        app.show_notice(f"{answer} The Lab has the picture of that run.")
+        app.show_notice(f"{answer} The chart for that run is in the Lab.")
         return
     app.push_screen(TextDialog("A hundred futures", text, draw_fan(summary), file_name="futures.txt"))
 
@@ -182,7 +182,7 @@ async def enlarge_blocks(app: Program) -> None:
     ]
     results = work_on(trials, compute_result)
     rows = []
-    session.results[SIZES] = ExperimentResult(f"Running {plural(len(trials), 'network')}. None has ended yet.")
+    session.results[SIZES] = ExperimentResult(f"Simulating {plural(len(trials), 'network')}: 0 finished.")
     app.show()
     while (result := await _wait_for_next(results, session, SIZES)) is not None:
         rows.append(result.row)
@@ -200,7 +200,7 @@ async def trace_payers(app: Program) -> None:
     """Measure how many senders of payments spies find, with and without Dandelion++, and store the results."""
     session = app.run_shown
     text = join_sentences(
-        "Dandelion++ sends payments on a detour, so spies find fewer payers.",
+        "Dandelion++ sends payments on a detour, so spies identify fewer senders.",
         f"Simulated: {PAYMENTS} payments per bar, in a separate network of {NODES} nodes without faults.",
         describe_left_out(session.simulation.world, session.simulation.list_commands()),
     )

@@ -53,7 +53,7 @@ class NewRunScreen(Dialog):
     def _build_form(self, seed: str) -> Form:
         scenario = self._scenario
         protocol = str(get_consensus_parameters(scenario).protocol)
-        luck = "It determines all randomness: the same seed gives the same run."
+        luck = "The seed controls all randomness: the same seed gives the same run."
         fields = [
             _build_field(
                 RunParameter(

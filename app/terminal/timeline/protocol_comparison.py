@@ -23,7 +23,7 @@ class RaceForm(Form):
     Its dialog returns ``stay``, ``back`` or ``watch``.
     """
 
-    BINDINGS = [bind(OTHERS_KEY, "turn", "race.earlier", "Show earlier payments, and after them the latest again")]
+    BINDINGS = [bind(OTHERS_KEY, "turn", "race.earlier", "Cycle through your earlier payments")]
     DEFAULT_CSS = """
     RaceForm { height: 1fr; margin-bottom: 1; padding: 0 1; background: $background; }
     RaceForm RacePicture { height: 1fr; }
@@ -58,7 +58,7 @@ class RaceForm(Form):
         super().__init__(" and ".join(race.names), "", fields, others=buttons)
         self.styles.width = "100%"
         way_back = build_way_back("esc close", "screen.back")
-        self.border_subtitle = Content.assemble(f"Both runs stay: press {way_to_futures} · ", way_back)
+        self.border_subtitle = Content.assemble(f"Both are kept: press {way_to_futures} · ", way_back)
         self._show_heat()
 
     def _show_heat(self) -> None:

@@ -51,7 +51,7 @@ _FRAME_CELLS: Final = 9
 _BUTTON_FRAME_CELLS: Final = 3
 _MARKER: Final = "open"
 _RENAMING_SAVES: Final = (
-    "This also saves the run under its new name, as it is now. You can go on with the run afterwards."
+    "This also saves the run's current state under the new name. You can continue the run afterwards."
 )
 
 
@@ -328,7 +328,7 @@ class OpenDialog(ChoiceDialog):
         key = self._get_key()
         row = self._get_row()
         if row.record is not None:
-            raise Refused("A class gets its name on the teacher's page.")
+            raise Refused("Use the teacher's page to rename a class.")
         target = row.save or row.run or self._get_own_entry(key)
         file_name = "" if isinstance(target, Run) else target.name
 
@@ -361,7 +361,7 @@ class OpenDialog(ChoiceDialog):
         """Return the save behind a key of the highlighted line. Raises Refused if it can't be deleted now."""
         run = self._get_row().run
         if key.startswith(f"{OPEN}/"):
-            raise Refused("This run is open. Leave it to delete it.")
+            raise Refused("This run is open. Leave it before you delete it.")
         if key.startswith(f"{LIVE}/") and run is not None and _is_served(run, self.app.class_run):
             raise Refused("Your class is in this run. Stop serving it first.")
         return self._get_own_entry(key)
@@ -407,7 +407,7 @@ class OpenDialog(ChoiceDialog):
                 if has_suffix(path.name, ".txt") and is_line(content := read_text(text)):
                     text = content
         if is_line(text):
-            return [Choice(f"moment/{text.strip()}", "the moment you pasted", "It is recomputed and verified.")]
+            return [Choice(f"moment/{text.strip()}", "the moment you pasted", "Recreate this moment and verify it.")]
         lines = super().find(text)
         if self._is_searching:
             lines.sort(key=lambda line: self._rank_match(line, text.strip()), reverse=True)

@@ -16,7 +16,7 @@ from app.timeline.slides import has_slides
 def ask_save(app: WalletProgram) -> None:
     """Ask for a name and save the run."""
     session = app.run_shown
-    lead = "The file replays the run exactly. It holds signed transactions and addresses, never a key."
+    lead = "The file replays the run exactly. It contains signed transactions and addresses, but no private keys."
 
     def confirm(name: str | None) -> None:
         if name:

@@ -35,7 +35,7 @@ TITLE: Final = "Replay under another consensus"
 SLICE_S: Final = 0.03
 """Time for the replay between two turns of the interface."""
 PAUSE_S: Final = 0.003
-WHY_UNLOCK: Final = "Fees are higher there, so a payment of yours must be signed again with a higher fee cap."
+WHY_UNLOCK: Final = "Fees are higher there, so one of your payments must be signed again with a higher fee cap."
 
 
 class _Cancelled(ChainroomError):
@@ -47,9 +47,9 @@ def _check_own(app: WalletProgram) -> None:
     session = app.run_shown
     if session.is_lesson:
         way = describe_way(app, "run.own")
-        raise ChainroomError(f"A lesson keeps its protocol. Press {way} to return to your own network first.")
+        raise ChainroomError(f"You can't change a lesson's protocol. Press {way} to return to your own network first.")
     if app.is_following or session.is_served:
-        raise ChainroomError("Others share this run, so its protocol stays as it is.")
+        raise ChainroomError("You can't change the protocol while others are sharing this run.")
 
 
 def list_protocols(session: Session) -> list[Choice]:
@@ -72,7 +72,9 @@ def list_protocols(session: Session) -> list[Choice]:
 
 def _find_problem(scenario: Scenario, protocol: str) -> str:
     try:
-        return "This network is too large for it." if warn_of_memory(set_protocol(scenario, protocol)) else ""
+        return (
+            "This network is too large for that protocol." if warn_of_memory(set_protocol(scenario, protocol)) else ""
+        )
     except ChainroomError as error:
         return str(error)
 
@@ -81,7 +83,8 @@ async def ask_protocol(app: WalletProgram) -> None:
     """Ask for a protocol, and replay the run under it."""
     _check_own(app)
     lead = (
-        "The same accounts, payments and faults, under another protocol. This run is kept, so you can compare the two."
+        "Replay the same accounts, payments and faults under another protocol. This run is kept, so you can compare "
+        "the two."
     )
     protocol = await app.push_screen_wait(ChoiceDialog(TITLE, list_protocols(app.run_shown), lead=lead))
     if protocol:

@@ -22,11 +22,11 @@ from chain.wallet.secret import Secret
 async def _describe_storage() -> str:
     """Say where a new wallet is kept, once that is known."""
     if PERSISTENCE.flush is None:
-        return "Your keys are kept on this device, encrypted."
+        return "Your keys are encrypted and stored on this device."
     await PERSISTENCE.flush()
     if PERSISTENCE.problem:
         return f"Your keys are not saved: {PERSISTENCE.problem}"
-    return "Your keys are in this browser's storage, encrypted. Browsers may clear it, so keep your recovery phrase."
+    return "Your keys are encrypted and stored in this browser. It may clear its storage, so keep your recovery phrase."
 
 
 class CreateWallet(Dialog):
@@ -69,7 +69,7 @@ class CreateWallet(Dialog):
 
     def _show_words(self, phrase: Secret[str], language: str) -> Form:
         lead = (
-            f"Make sure no one is watching, press {REVEAL_KEY}, and write these words on paper, in order. Later, you "
+            f"Make sure no one is watching, press {REVEAL_KEY}, and write these words on paper, in order. You will "
             "need your password to see them again."
         )
         title = self._name_step(2, "your recovery phrase")
@@ -91,8 +91,8 @@ class CreateWallet(Dialog):
                     )
                     raise Refused(f"Word {position + 1} {what}", f"word-{position}")
             lead = (
-                "Invent a password, such as three words that are not in your recovery phrase. It unlocks the wallet on "
-                "this computer. If you forget it, your recovery phrase restores your keys."
+                "Choose a password, such as three words that are not in your recovery phrase. It unlocks the wallet "
+                "on this computer. If you forget it, your recovery phrase restores your keys."
             )
             title = self._name_step(4, "a password")
             is_new = self._kept is None  # a passphrase would lead to other accounts than those to be kept
@@ -109,7 +109,7 @@ class CreateWallet(Dialog):
             )
             for position in positions
         ]
-        lead = "Enter three of your words from the paper."
+        lead = "Enter three of the words that you wrote down."
         title = self._name_step(3, "check your copy")
         return Form(title=title, lead=lead, fields=fields, button="Check", act=compare, is_private=True)
 
@@ -118,8 +118,8 @@ class CreateWallet(Dialog):
         account = await run_beside(self._wallets.create, phrase, values["password"], passphrase, values["label"])
         lead = Content.assemble(
             f"{await _describe_storage()} The wallet is open, and locks itself after "
-            f"{round(self._wallets.keystore.auto_lock_s / 60)} minutes without input. This is your address, to which "
-            "others in a simulated network can pay:\n\n",
+            f"{round(self._wallets.keystore.auto_lock_s / 60)} minutes of inactivity. Others on a simulated network "
+            "can pay you at this address:\n\n",
             (write_account(account, self.app.ledger), "$accent"),
             "\n\nTo begin with, you get 100 simulated coins (CR). Only practice networks give coins away."
             if self._kept is None

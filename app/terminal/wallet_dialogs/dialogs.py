@@ -48,7 +48,7 @@ class UnlockDialog(Dialog):
     """Asks for the password; returns True once the wallet is unlocked, or ``restore`` if the user has forgotten it."""
 
     def __init__(self, wallets: Wallets, why: str = "") -> None:
-        lead = why or "The password decrypts the keys until you lock the wallet or quit."
+        lead = why or "Your keys stay unlocked until you lock the wallet or quit."
         super().__init__(Form(f"Unlock the {wallets.noun}", lead, button="Unlock", **_ask_password(wallets)))
 
 
@@ -93,7 +93,7 @@ class ContactDialog(Dialog):
         self._book = book
         self._edited = () if edited is None else (edited,)
         label = "" if edited is None else edited.label
-        lead = "A name for an address. The address book is not secret and not encrypted."
+        lead = "Give an address a name. The address book is not secret or encrypted."
         fields = [
             Field("label", "name", label, max_length=40),
             Field(
@@ -351,8 +351,8 @@ def describe_refusal(draft: Draft) -> str:
     if draft.waits:
         text = f"▲ Your earlier payments come first, then {problem.message}."
         return (
-            f"{clean(text, 400)}\nThis one waits until more coins arrive. To cancel it, select it in the history, "
-            f"and press {name_key('wallet.cancel')}."
+            f"{clean(text, 400)}\nThis payment will wait until more coins arrive. To cancel it, select it in the "
+            f"history, and press {name_key('wallet.cancel')}."
         )
     refusal = f"✖ n{draft.node:02d} would refuse this: {problem.message}  (rule {problem.rule})"
     return f"{clean(refusal, 400)}\n{get_advice(problem.rule)}"

@@ -77,7 +77,7 @@ class PartingDialog(Dialog):
 
     def __init__(self) -> None:
         lead = (
-            "If you give it up, its coins are lost. To keep it, you write down twelve words and choose a password, "
+            "If you give it up, you will lose its coins. To keep it, write down twelve words and choose a password, "
             "which takes two minutes."
         )
         leave = FormButton("Give it up", lambda _: "leave", "x")
@@ -123,7 +123,7 @@ async def restore_wallet(app: WalletProgram, forgotten: WalletSummary | None = N
         if dialog.found:
             way_on = f"Press {describe_way(app, 'wallet.next')} for the next account."
         else:
-            way_on = f"Press {describe_way(app, 'wallet.add')} to get back those from other runs, in their order."
+            way_on = f"Press {describe_way(app, 'wallet.add')} to recover accounts used in other runs, one at a time."
         app.show_notice(f"{restored} {describe_found(dialog.found)} {way_on}")
 
 
@@ -165,7 +165,7 @@ async def switch_wallet(app: WalletProgram) -> None:
 
 def rename_wallet(app: WalletProgram) -> None:
     need_wallet(app)
-    lead = "The name tells your wallets apart. It is not secret."
+    lead = "The name helps you tell your wallets apart. It is not secret."
     assert app.wallets.summary is not None
     field = Field("name", "name", app.wallets.summary.name, "such as Savings")
     app.push_screen(
@@ -215,14 +215,14 @@ def change_password(app: WalletProgram) -> None:
         if values["new"] != values["again"]:
             raise WeakPassword("The new passwords don't match.")
         await run_beside(app.wallets.change_password, values["old"], values["new"])
-        app.show_notice("The password is changed.")
+        app.show_notice("The password has been changed.")
 
     fields = [
         Field("old", "old password", is_secret=True),
         Field("new", "new password", is_secret=True, hint="at least 8 characters, hard to guess"),
         Field("again", "repeat it", is_secret=True),
     ]
-    lead = "Recovery phrase and addresses stay the same. Existing copies of the key file keep the old password."
+    lead = "Your recovery phrase and addresses stay the same. Existing copies of the key file keep the old password."
     title = _add_name("Change the password", app.wallets)
     app.push_screen(Dialog(Form(title=title, lead=lead, fields=fields, button="Change", act=change)))
 
@@ -232,7 +232,7 @@ def set_auto_lock(app: WalletProgram) -> None:
         if not (values["minutes"].isascii() and values["minutes"].isdecimal()):
             raise InvalidInput("minutes", values["minutes"], "a whole number from 1 to 1440")
         app.wallets.set_auto_lock(int(values["minutes"]))
-        app.show_notice("The auto-lock time is changed.")
+        app.show_notice("The auto-lock time has been changed.")
 
     lead = "Any key press or click restarts the timer. A locked wallet still shows balances."
     field = Field("minutes", "minutes", str(round(app.wallets.keystore.auto_lock_s / 60)))
@@ -256,8 +256,8 @@ async def show_addresses(app: WalletProgram) -> None:
     check_available()
     if app.is_presenting:
         raise ChainroomError(
-            "Everyone sees this screen. "
-            f"Press {describe_way(app, 'app.presenter')} to leave presenter mode, then try again."
+            f"Everyone can see this screen. Press {describe_way(app, 'app.presenter')} to leave presenter mode, then "
+            "try again."
         )
 
     def compute(password: Secret[str]) -> str:
@@ -290,7 +290,7 @@ def export_key_file(app: WalletProgram) -> None:
         target = read_path(values["path"])
         make_directory(target.parent)
         keystore.export(target)
-        app.show_notice("The key file is copied.")
+        app.show_notice("The key file has been copied.")
 
     field = Field("path", "file", str(propose_path(f"{keystore.path.stem}-copy.json")))
     lead = "The copy has the same password. It restores all accounts and their names on any computer."
@@ -310,7 +310,10 @@ async def import_key_file(app: WalletProgram) -> None:
             f"Press {describe_way(app, 'wallet.lock')} to unlock it with its password."
         )
 
-    lead = "Enter a file from 'Copy the key file' or 'chainroom wallet export'. It becomes another wallet."
+    lead = (
+        "Enter the path of a file made by 'Copy the key file' or 'chainroom wallet export'. It will be added as a "
+        "separate wallet."
+    )
     field = Field("path", "file", "", "such as ~/wallet-copy.json")
     app.push_screen(
         Dialog(Form(title="Restore from a key file", lead=lead, fields=[field], button="Restore", act=restore))
@@ -323,7 +326,7 @@ def save_labels(app: WalletProgram) -> None:
 
 def read_labels(app: WalletProgram) -> None:
     field = Field("path", "file", "", "such as ~/labels.jsonl")
-    lead = "Enter a BIP-329 file, as exported by Sparrow and other wallets. Unknown entries are kept."
+    lead = "Enter the path of a BIP-329 file, as exported by Sparrow and other wallets. Unknown entries are kept."
     app.push_screen(
         Dialog(
             Form(

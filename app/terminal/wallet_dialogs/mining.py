@@ -20,7 +20,7 @@ def explain_no_start(app: WalletProgram) -> str:
 def explain_no_stop(app: WalletProgram) -> str:
     """Return why there is no mining to stop now; empty if there is."""
     if find_payee(app.world, app.run_shown.cursor_us) is None:
-        return "No miner pays into your wallet."
+        return "No miner is sending rewards to your wallet."
     return _explain_no_change(app)
 
 
@@ -42,7 +42,9 @@ def start_mining(app: WalletProgram) -> None:
     rate = find_starting_rate(app.world, node)
     sentences = []
     if rate and app.submit(SetHashRate(node, rate)):
-        sentences.append(f"It was too weak to win soon, so it was given {format_hashes(rate)}/s.")
+        sentences.append(
+            f"It was too slow to find a block soon, so its hash rate was raised to {format_hashes(rate)}/s."
+        )
     if not app.run_shown.is_playing:
         sentences.append(f"Press {describe_way(app, 'run.pause')} to start the clock.")
     app.show_notice(" ".join([_describe_miner(app), *sentences]))

@@ -63,8 +63,10 @@ WATCH_EVERY_S: Final = 0.1
 _REPLACING: Final = {
     True: "This sends a tiny amount to yourself, with the same nonce {nonce} and a higher fee. Only one of the two "
     "transactions can get into a block, and nodes keep the one with the higher fee.",
-    False: "This replaces the payment, with the same nonce {nonce} and a higher fee. Only one of the two can get into "
-    "a block, and nodes keep the one with the higher fee.",
+    False: (
+        "This replaces the payment with one that has the same nonce {nonce} and a higher fee. Only one of the two can "
+        "get into a block, and nodes keep the one with the higher fee."
+    ),
 }
 
 
@@ -87,13 +89,13 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
         await restore_wallet(app, app.wallets.summary)
         account = app.wallets.get_account(draft.account.address)
         if account is None or account.is_watch_only:
-            raise ChainroomError(f"Nothing was sent: the restored wallet has no key of {clean(draft.account.label)}.")
+            raise ChainroomError(f"Nothing was sent: the restored wallet has no key for {clean(draft.account.label)}.")
         return await review_and_send(app, draft._replace(account=account), note, title)
     if answer is not True:
         return False
     draft = dialog.draft
     if app.payments.renew(draft).transaction.nonce != draft.transaction.nonce:  # unlocking let a scheduled one go
-        return await review_and_send(app, draft, "Another payment was sent first, so the nonce is new.", title)
+        return await review_and_send(app, draft, "Another payment was sent first, so this one has a new nonce.", title)
     submit(app, app.payments.sign(draft))
     return True
 
@@ -119,7 +121,7 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> bool:
         )
     elif not app.payments.session.is_playing:
         app.show_notice(
-            f"The clock is stopped, so the payment waits. Press {describe_way(app, 'run.pause')} to start it."
+            f"The clock is stopped, so the payment has to wait. Press {describe_way(app, 'run.pause')} to start it."
         )
     elif app.payments.session.is_lesson:
         start_worker(app, partial(_watch_spread, app, signed))
@@ -237,7 +239,7 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
     (request, problem) = form.read()
     if request is None:
         form.enter()
-        raise ChainroomError(problem or "Enter recipient and amount in the form first (s).")
+        raise ChainroomError(problem or "Enter a recipient and an amount in the form (s) first.")
     if app.wallets.get_signer(account) is None:
         raise ChainroomError("A payment that needs several signatures can't be scheduled.")
     payments = request.payment.get_payments()
@@ -251,7 +253,7 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
     whom = clean(request.name, 30) or "them"
     lead = (
         f"{amount} to {whom}. The wallet signs and sends it at that time or, if locked, once you unlock it. You can "
-        "cancel it until then. It stays with this run: a new run or a branch doesn't send it."
+        "cancel it until then. It won't carry over to a new run or a branch."
     )
     if await app.push_screen_wait(
         Dialog(
@@ -285,7 +287,7 @@ async def list_scheduled(app: WalletProgram) -> None:
         items.append(Choice(str(index), when, f"{entry.describe_amount(app.ledger)} to {whom}{source}"))
     chosen = await app.push_screen_wait(ChoiceDialog("Scheduled payments · enter cancels one", items))
     if chosen is not None and app.wallets.schedule.remove(entries[int(chosen)][0]):
-        app.show_notice("The scheduled payment is cancelled.")
+        app.show_notice("The scheduled payment has been cancelled.")
 
 
 # Multisig payments ----------------------------------------------------------------------------------------------------
@@ -343,7 +345,7 @@ async def _ask_proposal(
         result = await app.push_screen_wait(dialog)
     if is_file or result == "file":
         field = Field("path", "file", "", "such as ~/payment-1-signed.json")
-        lead = "Enter the file that another signer sent you."
+        lead = "Enter the path of the file that another signer sent you."
         form = Dialog(
             Form(
                 title=title,
@@ -372,7 +374,8 @@ async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, pro
             if choice is None:
                 if proposal.signatures:
                     app.show_notice(
-                        f"This payment is not sent yet. To continue, press {name_entry('Partially signed payment')}."
+                        "This payment hasn't been sent yet. To continue, press "
+                        f"{name_entry('Partially signed payment')}."
                     )
                 return False
             if choice == "send":
@@ -381,7 +384,7 @@ async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, pro
                 return True
             if choice == "delete":
                 unsent.remove(proposal)
-                app.show_notice("The partially signed payment is deleted.")
+                app.show_notice("The partially signed payment has been deleted.")
                 return False
             if choice == "sign" and await unlock(app, "Unlock the wallet to sign."):
                 proposal = app.wallets.sign_proposal(proposal)

@@ -75,7 +75,7 @@ class PhraseFields(Vertical):
     BINDINGS = [
         # priority: keys typed right after the space must go to the next word
         bind("space", "next_word", "restore.next", "Move to the next word", priority=True),
-        bind("f2", "take(0)", "restore.first", "Take the nearest word"),
+        bind("f2", "take(0)", "restore.first", "Use the closest matching word"),
     ]
 
     def __init__(self) -> None:

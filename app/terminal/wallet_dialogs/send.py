@@ -356,7 +356,7 @@ class SendForm(Vertical):
         if amount < 1:
             raise ChainroomError(NOT_POSITIVE)
         if self.memo.strip():
-            raise ChainroomError("A token's transfer can't carry a memo, so leave that empty.")
+            raise ChainroomError("A token transfer can't carry a memo, so leave the memo empty.")
         transfer = Transfer(recipient, amount)
         choice = self.app.payments.price_token_transfer(
             self._account, holding, transfer, self._coin_fees[self.fees.cursor]
@@ -366,7 +366,7 @@ class SendForm(Vertical):
             has = format_coins(self.balance.spendable, self.app.ledger, 4)
             raise ChainroomError(f"The fee is paid in coins: up to {needed}, and you can spend {has}.")
         if choice.max_fee > self.balance.spendable:
-            raise ChainroomError("Not yet: your coins for the fee are still on their way.")
+            raise ChainroomError("The coins you need for the fee are still on their way.")
         return PaymentRequest(transfer, name, choice, holding=holding)
 
     def _read_coins(self, recipient: Address, name: str, number: str) -> tuple[PaymentRequest, str]:
@@ -393,13 +393,15 @@ class SendForm(Vertical):
             recipient = parse_link(text, self.app.ledger.decimals).recipient
             return recipient, self.get_name(recipient)
         if self._is_sender(text):
-            raise ChainroomError(f"{self.sender} is the account that pays. To pay it, select another one first.")
+            raise ChainroomError(f"{self.sender} is the sender. To pay it, select another account first.")
         if not is_address(text):
             names = {recipient.name.casefold(): recipient.name for recipient in self.recipients}
             near = [other.name for other in self.recipients if fold_name(other.name).startswith(fold_name(text))]
             if len(near) > 1:
                 choices = ", ".join(near[:3]) + (" …" if len(near) > 3 else ".")
-                raise ChainroomError(f"'{clean(text, 20)}' fits {len(near)} names: {choices} Press {key} for a list.")
+                raise ChainroomError(
+                    f"'{clean(text, 20)}' matches {len(near)} names: {choices} Press {key} for a list."
+                )
             near = near or [names[match] for match in get_close_matches(text.casefold(), names)]
             hint = f"Did you mean {', '.join(near)}?" if near else f"Press {key} for a list."
             raise ChainroomError(f"There is no recipient '{clean(text, 20)}'. {hint}")

@@ -135,7 +135,7 @@ def build_password_form(
 
     def check_passphrase(values: Values) -> None:
         if not values["passphrase"].reveal():
-            raise Refused("Enter a passphrase, or press the button again to do without.")
+            raise Refused("Enter a passphrase, or press the button again to skip it.")
 
     def check_passphrase_again(values: Values) -> None:
         if values["passphrase"] != values["passphrase-again"]:

@@ -58,8 +58,8 @@ class Captioner:
     def _describe_signed(self) -> Caption:
         city = self.world.network.places[self.submission.origin].city
         news = (
-            f"{self.holders.describe(self.view.sender)} signed it and handed it to {self.node} in {city}. "
-            f"{self.node} has checked it and passes it on to its peers."
+            f"{self.holders.describe(self.view.sender)} signed it and handed it to {self.node} in {city}. {self.node} "
+            "has checked it and is passing it on to its peers."
         )
         lesson = "Changing a single byte would make the signature invalid."
         return Caption("Signed", "accent", news, lesson, (self._count_reached(),))
@@ -106,7 +106,7 @@ class Captioner:
         if lost.height <= head.height:
             news += f" to {self._name(get_index(self.world).get_branch(head)[lost.height])}"
         title = "Undone by a reorg" if self.view.is_undone else "Its block lost"
-        lesson = "The chain that counts doesn't include it, so it waits in the mempools again."
+        lesson = "The winning chain doesn't include it, so it is back in the mempools."
         return Caption(title, "warning", f"{news}.", lesson, gauges)
 
     def _describe_dead_end(self) -> Caption:
@@ -116,7 +116,7 @@ class Captioner:
                 news = f"{news} No other node has heard of it, and it costs no fee."
                 return Caption(f"Refused by {self.node}", "bad", news, get_advice(rule))
             case reasons.Replaced():
-                return Caption("Replaced", "bad", news, "Each nonce of an account can be used only once in the chain.")
+                return Caption("Replaced", "bad", news, "An account can use each nonce only once in the chain.")
         return Caption("Expired", "bad", news)
 
     # In a block ------------------------------------------------------------------------------------------------------
@@ -162,7 +162,7 @@ class Captioner:
 
     def _describe_failure(self) -> Caption:
         news = f"It is in block #{self.view.height}. {describe_why(self.view)}"
-        undone = "Whatever a failed call has changed is undone" if self.view.has_failed else "No tokens have moved"
+        undone = "The failed call's changes were reverted" if self.view.has_failed else "No tokens have moved"
         lesson = f"{undone}, but the nodes did the work."
         return Caption("Failed", "bad", news, lesson, (self._read_fee(),))
 

@@ -168,7 +168,8 @@ _REWARDS: Final = Explanation(
     "Rewards",
     "ledger/subsidy",
     (),
-    "What the canonical branch has paid for its blocks: subsidies and tips, and under GHOST the rewards for uncles.",
+    "What this account's blocks have earned on the canonical branch: subsidies and tips, and under GHOST the rewards "
+    "for uncles.",
 )
 _PAYMENTS: Final = Explanation(
     "Payments", "", (), "All transactions that involve the address and were submitted by this moment."

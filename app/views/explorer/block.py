@@ -353,8 +353,8 @@ def _explain_hash(world: World, record: BlockRecord) -> Explanation:
     scale = format_count(rules.grind_scale)  # type: ignore[attr-defined]
     text = (
         "Read as a number, the hash must not be above the target, so it begins with zeros. The miner tried one nonce "
-        "after the other until it did. Any change to the block changes the hash, and the search starts again. To save "
-        f"time, the simulator uses a target {scale} times easier; the waiting times are the real ones."
+        "after another until it found such a hash. Any change to the block changes the hash, and the search starts "
+        f"again. To save time, the simulator uses a target {scale} times easier; the waiting times are the real ones."
     )
     return Explanation("The hash meets the target", presentation.explained["proposer"][0], tuple(numbers), text)
 
@@ -478,7 +478,7 @@ def _explain_base_fee(record: BlockRecord, ledger: LedgerParameters) -> Explanat
         ("this base fee", format_per_gas(header.base_fee_per_gas, ledger)),
     )
     text = (
-        "Blocks that use more than half of the gas limit raise the next base fee, others lower it, each by at most an "
-        "eighth. The base fee is burned, so proposers gain nothing from filling their own blocks."
+        "Blocks that use more than half of the gas limit raise the next base fee, and those that use less lower it, "
+        "by up to an eighth. The base fee is burned, so proposers gain nothing from filling their own blocks."
     )
     return Explanation("How the base fee was calculated", "ledger/base-fee", numbers, text)

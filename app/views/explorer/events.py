@@ -43,7 +43,7 @@ def build_event_list(simulation: Simulation, _holders: Holders, at_us: TimeUs) -
     fields = (
         NamedValue("events", "events", format_count(count)),
         NamedValue(
-            "digest", "digest", simulation.history.compute_digest().hex(), "muted", note="of the whole run, at now"
+            "digest", "digest", simulation.history.compute_digest().hex(), "muted", note="of the whole run so far"
         ),
     )
     title = f"Events {format_count(count)}"
@@ -64,7 +64,9 @@ def build_event_page(simulation: Simulation, _holders: Holders, index: int, at_u
     """Return the page of a history record."""
     records = simulation.history.records
     if not 0 <= index < len(records) or records[index].time_us > at_us:
-        return NotThere(f"Event {index + 1}", f"It has not happened by {format_clock(at_us)}. Go forward in time.")
+        return NotThere(
+            f"Event {index + 1}", f"This event had not happened by {format_clock(at_us)}. Go forward in time."
+        )
     record = records[index]
     why = explain_event(simulation.world, index)
     title = record.kind.replace("-", " ")

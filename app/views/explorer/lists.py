@@ -70,7 +70,7 @@ def build_rich_list(simulation: Simulation, holders: Holders, at_us: TimeUs) -> 
     fields = (
         NamedValue("accounts", "accounts", format_count(len(ranked)), note="with a balance"),
         NamedValue("total", "together", format_coins(total, world.setup.ledger), "strong", note=after),
-        NamedValue("ten", "richest ten", f"{richest * 1000 // max(1, total) / 10:.1f} %", note="of all there is"),
+        NamedValue("ten", "richest ten", f"{richest * 1000 // max(1, total) / 10:.1f} %", note="of the total supply"),
     )
     title = f"Accounts {format_count(len(ranked))}"
     ranks = range(len(ranked))
@@ -83,7 +83,8 @@ def build_rich_list(simulation: Simulation, holders: Holders, at_us: TimeUs) -> 
         empty="No account has a balance",
     )
     meaning = (
-        "Balances after the canonical head. One person can have many accounts, because the chain knows only addresses."
+        "These are the balances at the head of the canonical chain. One person can have many accounts, because the "
+        "chain knows only addresses."
     )
     return Listing(f"● {plural(len(ranked), 'account')}", meaning, fields, table)
 

@@ -196,7 +196,7 @@ class Race:
         if self._interval_us is None:
             lead = f"Nobody mines until you press {name_key('do.mine')}, which lets the selected miner find a block."
         elif self._running:
-            lead = f"Any try can win, and a near miss is no progress. The miners have {format_hashes(self._total)}/s."
+            lead = f"Any try can win, and near misses don't count. The miners have {format_hashes(self._total)}/s."
         else:
             lead = "No block will be found until a miner runs again."
         real = self.next.real_work
@@ -210,17 +210,22 @@ class Race:
 
 
 _REASONS: Final[dict[Status, str]] = {
-    "too high": "This hash is above the target, so the miner tries the next nonce. Its header is that of a valid block "
-    "without payments. The simulation draws by chance when each miner wins, and only then packs the payments and "
-    "searches for the block's own nonce. Nonces that would win earlier are left out here.",
-    "won": "This is the block's own hash, and it meets the target. The simulation has drawn when the miner wins, by "
-    "its hash rate. Then it has packed the payments and searched for this nonce, beginning at zero. That search "
-    "takes no simulated time, so the nonce can be far ahead of the other miners', above all after “Mine now”.",
-    "off": "This node is switched off, so it tries nothing.",
+    "too high": (
+        "This hash is above the target, so the miner tries the next nonce. Its header is that of a valid block "
+        "without payments. The simulation decides at random when each miner wins, and only then adds the payments and "
+        "searches for the block's actual nonce. Nonces that would win earlier are left out here."
+    ),
+    "won": (
+        "This is the block's own hash, and it meets the target. The simulation chose the winning moment at random, "
+        "based on the miner's hash rate. It then added the payments and searched for this nonce, starting at zero. "
+        "That search takes no simulated time, so the nonce can be far ahead of the other miners', especially after "
+        "“Mine now”."
+    ),
+    "off": "This node is switched off, so it isn't mining.",
     "waits": "In this run, a block is mined only when you ask for one.",
-    "not allowed": "This node lacks the permission to make blocks.",
+    "not allowed": "This node doesn't have permission to make blocks.",
     "dishonest": "This miner breaks the rules, and may be working on blocks that nobody else has seen.",
-    "at work": "In this run, any hash meets the target, so there is no try that loses. Chance decides who wins.",
+    "at work": "In this run, any hash meets the target, so there are no failed attempts. The winner is chosen at random.",
 }
 
 
@@ -241,7 +246,7 @@ def describe_turn(world: World, at_us: TimeUs) -> tuple[str, tuple[NamedValue, .
     presentation = get_presentation(world)
     rule = presentation.explained["proposer"][1]
     more = f"Press {name_key('go.consensus')} to watch that on the Consensus page."
-    sentence = f"{presentation.title} has no race of hashes to show. {rule} {more}"
+    sentence = f"{presentation.title} has no mining race to show. {rule} {more}"
     node = Liveness(world, at_us, get_canonical(world, at_us)).find_strongest()
     if node is None:
         return sentence, ()

@@ -41,7 +41,7 @@ def build_public_chain(simulation: Simulation, _holders: Holders, at_us: TimeUs)
     anchoring = get_anchoring(simulation.world)
     if anchoring is None:
         kind = world.access.kind
-        return NotThere("Public chain", f"This network is {kind}: only a hybrid one is anchored in another chain.")
+        return NotThere("Public chain", f"This network is {kind}. Only a hybrid network is anchored in another chain.")
     public = anchoring.public.world
     head = get_canonical(public, at_us)
     final = get_finalized(public, at_us)
@@ -67,8 +67,9 @@ def build_public_chain(simulation: Simulation, _holders: Holders, at_us: TimeUs)
     table = Table(f"Headers {format_count(len(headers))}", _PUBLIC, headers, build_row, explain=explain)
     count = sum(len(anchors) for anchors in holding.values())
     meaning = (
-        "A separate chain that anyone can read. It holds only hashes of the private network's blocks, which are enough "
-        "to prove that nothing before them was rewritten. Press enter on a header with an anchor to verify its proof."
+        "This is a separate chain that anyone can read. It holds only hashes of the private network's blocks, which "
+        "are enough to prove that nothing before them was rewritten. Press enter on a header with an anchor to verify "
+        "its proof."
     )
     state = f"● {plural(len(headers), 'header')}, {plural(count, 'anchor')}"
     return Listing(state, meaning, _build_fields(anchoring, public, at_us, count), table)
@@ -108,4 +109,4 @@ def _explain_header(record: BlockRecord, head: BlockRecord) -> Explanation:
         ("transactions root", header.transactions_root.hex()),
         ("blocks above it", str(head.height - record.height)),
     )
-    return Explanation(f"Public header #{record.height}", "", numbers, "It holds no anchor of the private chain.")
+    return Explanation(f"Public header #{record.height}", "", numbers, "It holds no anchor for the private chain.")

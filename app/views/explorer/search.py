@@ -110,7 +110,7 @@ def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
             return f"{mistake.key}: {mistake.value} is not valid; allowed: {mistake.allowed}."
     if _HASH.fullmatch(query):
         return f"No block or transaction whose hash begins or ends with {query} has been published by {moment}."
-    return f"Nothing at {moment} matches “{query[:60]}”. Search takes {ALLOWED}."
+    return f"Nothing at {moment} matches “{query[:60]}”. You can search for {ALLOWED}."
 
 
 def build_row(result: SearchResult) -> tuple[Cell, ...]:

@@ -105,7 +105,10 @@ def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
     if known.get_status(record) == "proposed":
         return BlockStatus("pending", 0, "proposed", get_promise(world).waits)
     if known.get_status(record) == "undecided":
-        meaning = f"It competes with the chain of #{head.height} {shorten_hash(head.hash)}. The next blocks decide."
+        meaning = (
+            f"It competes with the chain of #{head.height} {shorten_hash(head.hash)}. The next blocks will decide "
+            "which wins."
+        )
         return BlockStatus("pending", 0, "undecided fork", meaning)
     fork = record  # walk down from the stale block, because the head may be far above
     while fork.parent is not None and not index.is_on_branch(fork, head):
@@ -113,8 +116,8 @@ def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
     winner = index.get_branch(head)[fork.height + 1] if fork.height < head.height else head
     meaning = (
         f"The network continued with #{winner.height} {shorten_hash(winner.hash)}. {describe_earning(known, record)} "
-        "Its transactions returned to the mempools unless the other branch includes them. The mark ′ stands for a "
-        "block that does not count, and moves if the other one loses."
+        "Its transactions returned to the mempools unless the other branch includes them. The mark ′ indicates a "
+        "block that does not count. It moves to the rival block if that one loses."
     )
     return BlockStatus("stale", 0, "stale", meaning)
 

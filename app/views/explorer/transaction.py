@@ -223,8 +223,8 @@ def build_signed_fields(holders: Holders, signed: SignedTransaction, *, is_paid:
 def _explain_nonce(signed: SignedTransaction) -> Explanation:
     nonce = signed.transaction.nonce
     text = (
-        f"{plural(nonce, 'transaction')} of the account must be in the chain before this one. Another transaction with "
-        "this nonce can replace it only while it is pending."
+        f"{plural(nonce, 'transaction')} from this account must be in the chain before this one. Another transaction "
+        "with this nonce can replace it only while it is pending."
     )
     return Explanation(f"Nonce {nonce}", "ledger/nonce", (), text)
 
@@ -244,11 +244,13 @@ def _build_signature_field(signed: SignedTransaction) -> NamedValue:
         key = ("public key", f"{authority.hex()[:32]}…")
     verdict = "is valid" if signed.is_signature_valid else "is not valid"
     text = (
-        f"The signature {verdict}. It covers the hash of everything the transaction says. Changing a single digit "
+        f"The signature {verdict}. It covers the hash of the transaction's entire contents. Changing a single digit "
         "would make it invalid. The address is a hash of the public key."
     )
     if signed.transaction.is_ethereum:
-        text = f"The signature {verdict}. The sender is not stored: key and address are recovered from the signature."
+        text = (
+            f"The signature {verdict}. The sender is not stored: the key and address are recovered from the signature."
+        )
         message = signed.id.hex()
     why = Explanation(f"The signature {verdict}", "ledger/signature", (key, ("hash", f"{message[:32]}…")), text)
     if signed.is_signature_valid:
@@ -303,8 +305,8 @@ def _explain_fee(signed: SignedTransaction, receipt: Receipt | None, ledger: Led
         *([("on Ethereum", format_ethereum_fee(receipt.gas_used))] if is_code else []),
     )
     text = (
-        "Gas counts the work that a transaction takes. The base fee is burned, as on Ethereum: these coins no longer "
-        "exist, so that proposers gain nothing by filling their own blocks. On Bitcoin, miners get the whole fee. The "
-        "tip is the rest of the fee cap, up to the tip offered."
+        "Gas measures the work that a transaction takes. The base fee is burned, as on Ethereum: these coins no "
+        "longer exist, so that proposers gain nothing by filling their own blocks. On Bitcoin, miners get the whole "
+        "fee. The tip is the rest of the fee cap, up to the tip offered."
     )
     return Explanation("How the fee was calculated", "ledger/base-fee", numbers, text)

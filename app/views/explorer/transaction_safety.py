@@ -32,10 +32,10 @@ DECADES: Final = 4
 """The scale ends at 0.01 %."""
 TITLE: Final = "When was it safe?"
 ASSUMPTIONS: Final = (
-    "The theory assumes that the attacker has mined in secret since the payment, keeps this share, and never gives up. "
-    "It ignores stale blocks and cut connections, which help attackers. Press ← or → to change the share, "
-    f"and {name_key('run.ahead')} to add "
-    "how often it was lost in simulated futures. They continue this run, with an attacker only if it has one."
+    "The theory assumes that the attacker has mined in secret since the payment, keeps this share, and never gives "
+    "up. It ignores stale blocks and cut connections, which help attackers. Press ← or → to change the share, and "
+    f"{name_key('run.ahead')} to see how often the payment is lost in simulated futures. These include an attacker "
+    "only if this run has one."
 )
 USUAL_PERCENT: Final = 10
 """The attacker's share of the hash rate in Nakamoto's first table."""
@@ -182,7 +182,7 @@ def _build_chances(
         lost, count = map(sum, zip(*futures.values(), strict=True))
         is_attacked = any(isinstance(agent, DoubleSpending) for agent in world.consensus.agents.values())
         text += f" ● {'With the attacker of this run' if is_attacked else 'Without any attacker'},"
-        text += f" {lost} of {count} futures lost it."
+        text += f" It was lost in {lost} of {count} futures."
     return SafetyCurve(
         lines=(f"An attacker with ◂ {percent} % ▸ of all miners' computing power", text),
         ticks=tuple((decade / DECADES, f"{100 / 10**decade:g} %") for decade in range(DECADES + 1)),

@@ -136,7 +136,9 @@ class _Layout(NamedTuple):
         unused = [names[column] for column in sorted(names) if column not in self.columns]
         if not unused:
             return text
-        return f"{text}. Not used: {', '.join(unused)}. To send a column as the public memo, call only that one “memo”"
+        return (
+            f"{text}. Not used: {', '.join(unused)}. To send a column as the public memo, name only that column “memo”"
+        )
 
 
 def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
@@ -170,14 +172,16 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
                     row.line, f"it looks like a payment, but is above the heading in line {heading.line}. {advice}"
                 )
         notes = [f"Left out line {row.line}, {_name_skipped(row)}" for row in above]
-        notes.append(f"Left out line {heading.line}, the heading. {layout.describe(rows)}")
+        notes.append(f"Skipped line {heading.line}, the heading. {layout.describe(rows)}")
     comments = {row.line for row in rows if _is_comment(row, layout, resolve)}
-    notes += [f"Left out line {line}, a comment" for line in sorted(comments)]
+    notes += [f"Skipped line {line}, a comment" for line in sorted(comments)]
     rows = [row for row in rows if row.line not in comments]
     if len(rows) > MAX_TRANSFERS:
         return ParsedPayments((), (f"a transaction can have at most {MAX_TRANSFERS} payments, not {len(rows)}",))
     rows = [_choose_reading(row, layout, resolve) for row in rows]
-    notes += [f"Line {row.line} has a quoted cell of several lines" for row in rows if row.written.count("\n") > 1]
+    notes += [
+        f"Line {row.line} has a quoted cell that spans several lines" for row in rows if row.written.count("\n") > 1
+    ]
     has_commas = any(row.delimiter == ";" or "," in layout.pick(row)[1] for row in rows)  # ; goes with decimal commas
     payments: list[Transfer] = []
     problems: dict[int, str] = {}  # by line

@@ -89,5 +89,7 @@ def _ask_which(number: str, unit: str, holdings: Sequence[Holding]) -> str:
     units = [holding.token.unit for holding in holdings if are_alike(holding.symbol, unit)]
     choices = " or ".join(units[:2]) + (" or another" if len(units) > 2 else "")
     if are_alike(unit, COIN_SYMBOL):
-        return f"A token imitates {COIN_SYMBOL}: write {choices} for it, or only {clean(number, 12)} for coins."
+        return (
+            f"A token is imitating {COIN_SYMBOL}. Write {choices} for the token, or just {clean(number, 12)} for coins."
+        )
     return f"Which {clean(unit, 12)} do you mean: {choices}?" if len(units) > 1 else f"Do you mean the token {choices}?"

@@ -259,7 +259,7 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
     missing = plural(promise.depth - view.confirmations, "more block")
     wait = f"wait for {missing}" if view.confirmations < promise.depth else "wait until it is final"
     if not promise.word:
-        wait = "the more they are worth, the more blocks to wait for"
+        wait = "the more they are worth, the longer you should wait"
     world = view.observer.world
     facts = {
         "view": view,
@@ -287,14 +287,14 @@ _TO_SELLERS: Final[dict[State, str]] = {
     "confirmed": "Don't hand the goods over yet: {wait}. At worst, a rival chain replaces the block, the sender spends "
     "the coins elsewhere, and you get nothing.",
     "failed": "Don't hand the goods over: you have received nothing.",
-    "pending": "Don't hand the goods over yet: until a block has the payment, its sender can simply cancel it.",
+    "pending": "Don't hand the goods over yet: until the payment is in a block, its sender can simply cancel it.",
     "queued": "Don't hand the goods over yet: this payment may never arrive.",
     "replaced": "Don't hand the goods over: the sender cancelled this payment and kept the coins, unless your history "
     "shows another one instead.",
     "expired": "Don't hand the goods over: you have received nothing.",
 }
 _TO_OTHERS: Final[dict[State, str]] = {
-    "confirmed": "If a rival chain replaces its block, the payment waits again.",
+    "confirmed": "If a rival chain replaces its block, the payment becomes pending again.",
     "pending": (
         f"Press {name_key('wallet.speed-up')} to offer a higher tip, or {name_key('wallet.cancel')} to cancel."
     ),
@@ -304,8 +304,10 @@ _EXPLAIN: Final[dict[State, str]] = {
     "the block itself. {promise.keeps}",
     "confirmed": "Block {view.height} includes it: {progress}. {outlook}",
     "failed": "Block {view.height} includes it. {why} The nodes did the work all the same.",
-    "pending": "{view.nodes_reached} of {nodes} nodes have received it and checked signature, nonce, balance and fee. "
-    "{why}",
+    "pending": (
+        "{view.nodes_reached} of {nodes} nodes have received it and checked its signature, nonce, balance and fee. "
+        "{why}"
+    ),
     "queued": "The node has it, but it cannot be in the next block. {why}",
     "replaced": "{why} A nonce can be used only once, so neither its amount nor its fee was paid.",
     "expired": "{why} No coins moved. Try again with a higher fee.",
@@ -314,8 +316,8 @@ _EXPLAIN: Final[dict[State, str]] = {
 FEE: Final = Explanation(
     "The fee",
     "ledger/base-fee",
-    text="The payer pays it, and it is the same for 5 coins as for 5000: it pays for room in a block. "
-    "It rises while blocks are full, and falls while they have room. Payments with a higher fee go first.",
+    text="The sender pays the fee. It is the same for 5 coins as for 5000, because it buys room in a block. It rises "
+    "while blocks are full, and falls while they have room. Payments with a higher fee go first.",
 )
 
 

@@ -203,7 +203,7 @@ class Payments:
         if balance.confirmed:
             return ""
         if balance.incoming:
-            return "Your coins for the fee arrive with the next block."
+            return "The coins you need for the fee will arrive with the next block."
         way = name_keys("go.wallet", "wallet.faucet")
         return f"This account has no coins for the fee. To get some, leave the form and press {way}."
 
@@ -267,8 +267,8 @@ class Payments:
             needed = action.amount + choice.gas_limit * least_cap
             cost, left = (format_coins(amount, world.setup.ledger) for amount in (needed, max(0, available)))
             raise ChainroomError(
-                f"A replacement may cost {cost}, and this account has {left} left for it. "
-                f"To get more coins, press {name_key('wallet.faucet')}."
+                f"A replacement may cost {cost}, but this account has only {left} available. To get more coins, press "
+                f"{name_key('wallet.faucet')}."
             )
         draft = self._draft(account, action, choice, nonce=old.nonce, committed=0)
         return draft._replace(is_replacement=True, deducted=deducted)
@@ -360,7 +360,9 @@ class Payments:
         most = max(people, default=0)
         if most <= payment.amount:
             has = format_coins(most, self.world.setup.ledger, 2)
-            raise ChainroomError(f"Nobody here can pay this: the richest has {has}. Pay it from another account.")
+            raise ChainroomError(
+                f"Nobody here can afford this: the richest person has {has}. Pay it from another account."
+            )
         self.submit(sign_action(self.world, self.node, payment, people[most]))
         return people[most].address
 

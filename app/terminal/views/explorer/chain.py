@@ -51,7 +51,7 @@ class ChainView(Panels, View):
 
     BINDINGS = [
         *get_bindings("chain"),
-        bind("left", "turn(-1)", "chain.left", "Choose the previous block, also while a list has the focus"),
+        bind("left", "turn(-1)", "chain.left", "Choose the previous block, even while a list has the focus"),
         bind("right", "turn(1)", "chain.right", "Choose the next block"),
     ]
     BESIDE = (0, 2)
@@ -169,7 +169,7 @@ class ChainView(Panels, View):
 
         block = self._chosen
         if block is None or block.parent is None:
-            self.app.show_notice(f"Select a block above genesis, then press {name_key('chain.tamper')}.")
+            self.app.show_notice(f"Select a block after genesis, then press {name_key('chain.tamper')}.")
             return
         is_picked = block.hash.hex() in (self._strip.chosen, self._picked)
         self.app.push_screen(TamperPage((block if is_picked else suggest_block(block)).hash, block.origin))

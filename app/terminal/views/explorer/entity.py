@@ -150,9 +150,9 @@ class EntityPage(PageScreen):
             self._entity = entity
             self.app.show()
         elif self._entity.kind in ("block", "event"):
-            self.app.show_notice("There is none in this direction at this moment.")
+            self.app.show_notice("There is nothing further in this direction at the moment.")
         else:
-            self.app.show_notice("Only blocks and events have a next or previous one.")
+            self.app.show_notice("Next and Previous only work for blocks and events.")
 
     # Further pages ---------------------------------------------------------------------------------------------------
 

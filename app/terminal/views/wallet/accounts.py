@@ -83,7 +83,7 @@ def rename_account(app: WalletProgram) -> None:
 def hide_account(app: WalletProgram) -> None:
     account = need_wallet(app)
     app.wallets.hide_account(account, is_hidden=True)
-    app.show_notice(f"{clean(account.label, 40)} is hidden. To show it again, open the menu (e).")
+    app.show_notice(f"{clean(account.label, 40)} is hidden. You can show it again from the menu (e).")
 
 
 async def unhide_account(app: WalletProgram) -> None:
@@ -117,8 +117,8 @@ async def add_shared(app: WalletProgram) -> None:
     need_wallet(app)
     lead = (
         "On the first line, enter the number of signatures needed. Then enter one key per line: the name of your "
-        "account, or another person's public key. They find it in their menu (e), under “Show the public key”. "
-        "To restore an account, replace the text with its lines from the paper backup."
+        "account, or another person's public key. They can find it in their menu (e), under “Show the public key”. To "
+        "restore an account, replace the text with its lines from the paper backup."
     )
     known = [clean(account.label, 40) for account in app.wallets.get_all() if account.public_key is not None]
     text = "\n".join(["2", *known]) + "\n"
@@ -210,7 +210,7 @@ async def sign_text(app: WalletProgram) -> None:
 
 async def verify_text(app: WalletProgram) -> None:
     """Show who signed a text, or that the signature is invalid."""
-    lead = "Paste a signed message, from its first dashes to its last."
+    lead = "Paste the whole signed message, including the lines of dashes."
     dialog = TextDialog(title="Verify a signed message", lead=lead, text="", button="Verify", act=verify_armour)
     message: SignedMessage | None = await app.push_screen_wait(dialog)
     if message is not None:
@@ -289,6 +289,8 @@ class ReceiveDialog(Dialog):
             amount = read_amount(values["amount"] or "10", self.app.ledger)
             customer = self.app.payments.find_customer(Transfer(self.account.address, amount, values["memo"]))
             name = get_holders(self.app, self.app.payments.world).describe(customer)
-            self.app.show_notice(f"{name} pays you. Press {name_key('thing.why')} to see when to hand the goods over.")
+            self.app.show_notice(
+                f"{name} is paying you. Press {name_key('thing.why')} to see when to hand the goods over."
+            )
 
         return self.app.attempt(pay) or None

@@ -46,7 +46,7 @@ def build_card(
         more.append([("keys      ", "muted"), (describe_keys(account), "text")])
     if app.wallets.throwaway is not None and is_own:
         when = "you quit" if IS_POSSIBLE else "you reload or quit"
-        more.append([(f"This account is lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
+        more.append([(f"This account will be lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
     elif PERSISTENCE.problem:
         more.append([(NOT_SAVED, "bad")])
     return [

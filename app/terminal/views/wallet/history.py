@@ -118,8 +118,8 @@ class PaymentHistory(PaymentRows):
             self.cursor = 0
 
         lead = (
-            "Shows payments that contain all these words: a state (pending, final, refused), in or out, a name, a "
-            "memo, a label, an amount or a hash."
+            "Find payments that match every word you enter. You can search for a state (pending, final, refused), in "
+            "or out, a name, a memo, a label, an amount or a hash."
         )
         field = Field("words", "words", self.words, "leave empty to show all")
         self.app.push_screen(

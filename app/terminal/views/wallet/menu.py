@@ -11,40 +11,54 @@ def _call(name: str) -> str:
 
 MENU: Final[tuple[Choice, ...]] = (
     Choice("", "Receive and pay"),
-    Choice(_call("views.wallet.accounts:show_qr"), "Request a payment", "address, payment link, QR code"),
-    Choice("note_contact(True)", "Add a contact", "to the address book"),
-    Choice("pay_many", "Pay several at once", "in one transaction: all are paid, or none"),
+    Choice(
+        _call("views.wallet.accounts:show_qr"), "Request a payment", "show your address, a payment link and a QR code"
+    ),
+    Choice("note_contact(True)", "Add a contact", "save a name in the address book"),
+    Choice("pay_many", "Pay several at once", "use one transaction, so that all are paid or none"),
     Choice("pay_later", "Pay later", "send the payment in the form at a set time"),
-    Choice(_call("wallet_dialogs.pay:list_scheduled"), "Scheduled payments", "view or cancel them"),
-    Choice(_call("wallet_dialogs.pay:open_proposal"), "Partially signed payment", "open one, sign it, send it"),
+    Choice(_call("wallet_dialogs.pay:list_scheduled"), "Scheduled payments", "view or cancel your scheduled payments"),
+    Choice(
+        _call("wallet_dialogs.pay:open_proposal"), "Partially signed payment", "open, sign or send a multisig payment"
+    ),
     Choice("", "History"),
-    Choice("filter", "Search history", "by state, name, memo, amount …"),
-    Choice("label", "Label", "a note that only you see"),
+    Choice("filter", "Search history", "find payments by state, name, memo or amount"),
+    Choice("label", "Label", "add a note that only you can see"),
     Choice(
         "export_csv",
         "Export the payments",
-        "as CSV, for a spreadsheet",
+        "save your payments as CSV for a spreadsheet",
         more="export history, bank statement accounting",
     ),
     Choice("", "Tokens"),
     Choice(
         "app.page('views.contracts.approvals:show_approvals')",
         "Approvals",
-        "who may take your tokens; revoke an approval",
+        "see who may take your tokens, or revoke an approval",
         more="allowance permission spender",
     ),
     Choice("", "Accounts"),
-    Choice(_call("views.wallet.accounts:add_account"), "New account", "from your phrase, or watch-only"),
+    Choice(
+        _call("views.wallet.accounts:add_account"),
+        "New account",
+        "derive an account from your phrase, or watch an address",
+    ),
     Choice(_call("views.wallet.accounts:rename_account"), "Rename this account"),
-    Choice(_call("views.wallet.accounts:hide_account"), "Hide this account", "it keeps its coins and key"),
+    Choice(
+        _call("views.wallet.accounts:hide_account"), "Hide this account", "a hidden account keeps its coins and key"
+    ),
     Choice(_call("views.wallet.accounts:unhide_account"), "Show a hidden account"),
     Choice(
         _call("views.wallet.accounts:add_shared"),
         "New multisig account",
-        "m of n keys must sign",
+        "create an account that needs m of n keys to sign",
         more="shared together joint",
     ),
-    Choice(_call("views.wallet.accounts:show_key"), "Show the public key", "for a multisig account"),
+    Choice(
+        _call("views.wallet.accounts:show_key"),
+        "Show the public key",
+        "others need it to set up a multisig account with you",
+    ),
     Choice(
         _call("views.wallet.accounts:add_locked"),
         "New time-locked account",
@@ -52,36 +66,51 @@ MENU: Final[tuple[Choice, ...]] = (
     ),
     Choice("", "Messages"),
     Choice(_call("views.wallet.accounts:sign_text"), "Sign a message", "prove that this account is yours"),
-    Choice(_call("views.wallet.accounts:verify_text"), "Verify a signed message", "see who signed it"),
+    Choice(_call("views.wallet.accounts:verify_text"), "Verify a signed message", "check who signed a message"),
     Choice("", "Wallets"),
     Choice(
-        _call("views.wallet.accounts:get_coins"), "Get coins", "100 simulated coins from the faucet", more="free money"
+        _call("views.wallet.accounts:get_coins"),
+        "Get coins",
+        "get 100 simulated coins from the faucet",
+        more="free money",
     ),
     Choice(_call("wallet_dialogs.manage:switch_wallet"), "Switch to another wallet"),
     Choice(
         _call("wallet_dialogs.manage:make_wallet"),
         "Make a wallet",
-        "with a new recovery phrase",
+        "create a wallet with a new recovery phrase",
         more="create key seed",
     ),
-    Choice(_call("wallet_dialogs.manage:restore_wallet"), "Restore a wallet", "from its recovery phrase"),
+    Choice(
+        _call("wallet_dialogs.manage:restore_wallet"), "Restore a wallet", "restore a wallet from its recovery phrase"
+    ),
     Choice(
         _call("wallet_dialogs.manage:show_addresses"),
         "Addresses on real chains",
-        "of the same phrase: Bitcoin, Ethereum …",
+        "see your phrase's addresses on Bitcoin, Ethereum and other chains",
     ),
     Choice(_call("wallet_dialogs.manage:rename_wallet"), "Rename this wallet"),
-    Choice(_call("wallet_dialogs.manage:delete_wallet"), "Delete this wallet", "you need a backup to restore it"),
+    Choice(_call("wallet_dialogs.manage:delete_wallet"), "Delete this wallet", "you will need a backup to restore it"),
     Choice("", "Safety"),
     Choice(
-        _call("wallet_dialogs.manage:show_paper"), "Backup on paper", "a sheet for the words of the recovery phrase"
+        _call("wallet_dialogs.manage:show_paper"),
+        "Backup on paper",
+        "get a sheet for writing down your recovery phrase",
     ),
     Choice(_call("wallet_dialogs.manage:export_key_file"), "Copy the key file", "it stays encrypted"),
     Choice(_call("wallet_dialogs.manage:import_key_file"), "Restore from a key file", "as another wallet"),
     Choice(_call("wallet_dialogs.manage:change_password"), "Change the password"),
-    Choice(_call("wallet_dialogs.manage:set_auto_lock"), "Auto-lock", "minutes until the wallet locks itself"),
-    Choice(_call("wallet_dialogs.manage:save_labels"), "Export labels", "BIP-329: accounts, addresses, transactions"),
-    Choice(_call("wallet_dialogs.manage:read_labels"), "Import labels", "from another wallet or computer"),
+    Choice(
+        _call("wallet_dialogs.manage:set_auto_lock"),
+        "Auto-lock",
+        "set how many minutes pass before the wallet locks itself",
+    ),
+    Choice(
+        _call("wallet_dialogs.manage:save_labels"),
+        "Export labels",
+        "save your account, address and transaction labels in BIP-329 format",
+    ),
+    Choice(_call("wallet_dialogs.manage:read_labels"), "Import labels", "load labels from another wallet or computer"),
 )
 FIRST_WITHOUT_ACCOUNT: Final = Choice("", "Messages")
 """Items from here on also work without an account."""

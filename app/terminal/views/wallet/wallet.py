@@ -68,7 +68,7 @@ from app.views.wallet.payment_history import (
 )
 from chain.ledger.actions import Transfer
 
-OF_AUTHOR: Final = "This is the account of the captions' author. It is read-only."
+OF_AUTHOR: Final = "This account belongs to the recording's author. You can only view it."
 FORM_ROWS: Final = 7
 """With its heading."""
 FRAME_CELLS: Final = 4
@@ -281,8 +281,8 @@ class WalletView(Panels, View):
             self.query_one("#do-lock", Button).label = "unlock l" if wallets.is_locked else "lock l"
             if wallets.has_timed_out:
                 self.app.show_notice(
-                    f"The {wallets.noun} locked itself after a time without input. "
-                    f"Press {describe_way(self.app, 'wallet.lock')} to unlock it."
+                    f"The {wallets.noun} locked itself after a period of inactivity. Press "
+                    f"{describe_way(self.app, 'wallet.lock')} to unlock it."
                 )
 
     def _show_account(self, session: Session, account: WalletAccount, view: AccountView, holders: Holders) -> None:
@@ -420,7 +420,7 @@ class WalletView(Panels, View):
     @on(Button.Pressed, "#send-heal")
     def action_heal(self) -> None:
         if self.form.outlook.outage is None and not can_heal(self.app.run_shown):
-            self.app.show_notice("There is nothing that you can heal here now.")
+            self.app.show_notice("There is nothing you can heal right now.")
         else:
             self.app.attempt(partial(heal, self.app.run_shown))
 
