@@ -240,6 +240,9 @@ KINDS: Final = {
 MENU_MINING: Final = ("mining.start", "mining.stop")
 """They are listed with the wallet's entries, and first where mining is watched."""
 
+MENU_PAYMENTS: Final = ("do.send", "thing.follow", "thing.undo")
+"""They are listed first among the wallet's entries."""
+
 MENU_URGENT: Final = (
     "go.answer", *MENU_MINING, "wallet.speed-up", "wallet.cancel", "thing.follow", "thing.undo", "thing.open",
 )  # fmt: skip
@@ -260,14 +263,15 @@ MENU_MAIN: Final = (
 
 MENU_GROUPS: Final = {
     "Pages": ("go.",),
-    "Search and lists": ("go.find", "go.safety", "go.lists", "go.real"),
+    "Search and lists": ("go.find", "go.safety", "go.lists", "go.real", "thing.open", "thing.copy"),
     "Clock and timeline": (
         "run.pause", "run.step", "run.slower", "run.faster", "run.live", "run.start", "run.moments",
         "run.next-mark", "run.next-caption", "run.bookmark",
     ),
-    "Runs and futures": ("run.", "thing.undo"),
+    "Runs and futures": ("run.",),
     "Faults and attacks": ("do.", "go.attack"),
-    "Help and settings": ("", "go.jump", "go.answer", "go.notes"),
+    "Lessons and playgrounds": ("go.lesson", "go.playground", "go.answer", "go.notes"),
+    "Help and settings": ("", "go.jump"),
 }  # fmt: skip
 """The groups under “All commands”, with beginnings of command ids. The longest match counts."""
 

@@ -14,6 +14,7 @@ from app.base.commands import (
     MENU_GROUPS,
     MENU_MAIN,
     MENU_MINING,
+    MENU_PAYMENTS,
     MENU_URGENT,
     PAGES,
     PANEL_KEYS,
@@ -76,10 +77,11 @@ def build_menu(app: WalletProgram) -> MenuEntry:
     own_ids.sort(key=partial(_rank, screen))
     first = [entries[command_id] for command_id in _choose_first(entries, own_ids)]
     general = {command_id: entry for command_id, entry in entries.items() if command_id not in own_ids}
-    mining = [general.pop(command_id) for command_id in MENU_MINING if command_id in general]
+    payments = [general.pop(command_id) for command_id in MENU_PAYMENTS if command_id in general]
+    mining = [general.pop(command_id) for command_id in (*MENU_MINING, "do.mine") if command_id in general]
     groups = [
         _build_group("On this page", [entries[command_id] for command_id in own_ids]),
-        _build_group(WALLET_GROUP, list(_iter_wallet_entries(app, mining))),
+        _build_group(WALLET_GROUP, [*payments, *_iter_wallet_entries(app), *_add_heading("Mining", mining)]),
         *_iter_groups(app, general),
     ]
     everything = MenuEntry(
@@ -206,7 +208,7 @@ def _build_group(title: str, entries: list[MenuEntry]) -> MenuEntry:
     return MenuEntry(title, cut(summary, SUMMARY_CELLS), group=tuple(entries))
 
 
-def _iter_wallet_entries(app: WalletProgram, mining: list[MenuEntry]) -> Iterator[MenuEntry]:
+def _iter_wallet_entries(app: WalletProgram) -> Iterator[MenuEntry]:
     """Yield the wallet's entries under their headings. They work from every page."""
     if app.get_view("wallet") is None:
         return
@@ -220,9 +222,10 @@ def _iter_wallet_entries(app: WalletProgram, mining: list[MenuEntry]) -> Iterato
             obstacle=NO_ACCOUNT if choice in blocked and choice.key else "",
             words=choice.more,
         )
-    if mining:
-        yield MenuEntry("Mining")
-        yield from mining
+
+
+def _add_heading(title: str, entries: list[MenuEntry]) -> list[MenuEntry]:
+    return [MenuEntry(title), *entries] if entries else []
 
 
 def _iter_groups(app: WalletProgram, general: Entries) -> Iterator[MenuEntry]:

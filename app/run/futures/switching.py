@@ -215,8 +215,8 @@ class ProtocolSwitch:
             coins = format_coins(self._stand_in_units, self.original.world.setup.ledger, 4)
             self.notes.append(f"The faucet sent you {coins} to replace the coins that you had mined.")
         for text, count in self._left_out.items():
-            times = f" {count} times" if count > 1 else ""
-            self.notes.append(f"Left out{times}: {text}.")
+            times = {1: "", 2: " twice"}.get(count, f" {count} times")
+            self.notes.append(f"Skipped {text}{times}.")
 
     # What the user must not be left with ------------------------------------------------------------------------------
 

@@ -148,7 +148,7 @@ class RunList:
             what = f"This is your own network. {what}"
         if is_run and row.run is not None and is_open(self._saves.directory, row.run.tag.id):
             return f"{what} is open in another chainroom, which will save it again. Close it there first. {stays}"
-        return f"{what} will be permanently deleted{loss}. {stays}\n\n{class_left}".rstrip()
+        return f"{what} will be deleted permanently{loss}. {stays}\n\n{class_left}".rstrip()
 
     def _add_rows(self, rows: Sequence[Row]) -> None:
         own_family = next((row.run.tag.family for row in rows if row.run and row.run.tag.id == self.own_id), None)

@@ -48,6 +48,7 @@ BLOCKS: Final = 30
 """Duration of each future, in average block intervals of this run."""
 SAMPLED: Final = (1, 3, 6)
 """Numbers of confirmations from which a payment's futures are simulated."""
+OPPOSITES: Final = {"reversed": "the payment is not reversed", "fork": "the chain does not fork"}
 BAR: Final = 24
 
 
@@ -152,7 +153,7 @@ def draw_fan(summary: dict[str, Any]) -> str:
     ways = [("┳", hits, QUESTIONS[asked])]
     if undecided := summary["facts"].get("undecided", 0):
         ways.append(("┣", undecided, "it is still undecided"))
-    ways.append(("┗", summary["count"] - hits - undecided, "it does not happen"))
+    ways.append(("┗", summary["count"] - hits - undecided, OPPOSITES[asked]))
     lines = [f"{fork}{'━' * (BAR * count // summary['count'])} {count}  {words}" for fork, count, words in ways]
     return start + f"\n{' ' * len(start)}".join(lines)
 

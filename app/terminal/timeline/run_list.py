@@ -63,9 +63,10 @@ class OpenDialog(ChoiceDialog):
 
     def __init__(self, *, is_for_futures: bool = False) -> None:
         comparing = "Compare this future with the open one."
+        switching = "Replay the run instead of continuing it, or vice versa."
         presenting = "Open this recording paused and in presenter mode, to step through its captions."
         self._compare = FormButton("Compare", self._choose_comparison, "f3", compact=True, tooltip=comparing)
-        self._other = FormButton("Replay", self._choose_other, "f4", compact=True, tooltip="Open it the other way.")
+        self._other = FormButton("Replay", self._choose_other, "f4", compact=True, tooltip=switching)
         self._presenter = FormButton("Present", self._present, PRESENT_KEY, compact=True, tooltip=presenting)
         self._opener = FormButton("Open", self._choose_line, ENTER, compact=True, variant="primary")
         buttons = [

@@ -25,13 +25,13 @@ from app.run.payments.signing_warnings import Preview
 from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
-from app.terminal.wallet_dialogs.holders import build_holder_elsewhere, write_account
+from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
 from app.views.wallet.address_book import AddressBook, Contact, NameTaken, find_free_label
 from app.views.wallet.payments import Draft
-from app.views.wallet.wallet import Wallets, get_kind
+from app.views.wallet.wallet import Wallets, build_holder_elsewhere, get_kind
 from chain.errors import ChainroomError
 from chain.ledger.parameters import LedgerParameters
 from chain.units import Address
@@ -354,5 +354,8 @@ def describe_refusal(draft: Draft) -> str:
             f"{clean(text, 400)}\nThis payment will wait until more coins arrive. To cancel it, select it in the "
             f"history, and press {name_key('wallet.cancel')}."
         )
-    refusal = f"✖ n{draft.node:02d} would refuse this: {problem.message}  (rule {problem.rule})"
+    reason = problem.message
+    if problem.rule == "access/send":  # the engine's text lists addresses, and is part of a run's digest
+        reason = f"{draft.account.label} doesn't have permission to send on this network"
+    refusal = f"✖ n{draft.node:02d} would refuse this: {reason}  (rule {problem.rule})"
     return f"{clean(refusal, 400)}\n{get_advice(problem.rule)}"

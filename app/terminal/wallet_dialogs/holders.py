@@ -1,13 +1,11 @@
 """Names for the addresses in the current run. The user's own labels take precedence."""
 
 from app.base.storage.accounts import WalletAccount
-from app.base.text import clean
-from app.run.address_holders import Holder, Holders, has_ethereum_addresses, write_address
+from app.run.address_holders import Holders, has_ethereum_addresses, write_address
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.wallet.wallet import get_kind
 from chain.ledger.parameters import LedgerParameters
 from chain.simulation.world import World
-from chain.units import Address
 
 
 def get_holders(app: WalletProgram, world: World) -> Holders:
@@ -17,23 +15,13 @@ def get_holders(app: WalletProgram, world: World) -> Holders:
     if author := app.authors_account:
         labels = {**labels, author.address: author.label}
         kinds[author.address] = get_kind(author)
-    elsewhere = dict[Address, Holder]()
-    for account, wallet_name in app.wallets.list_accounts_elsewhere():
-        elsewhere.setdefault(account.address, build_holder_elsewhere(account, wallet_name))
     return Holders(
         world=world,
         labels=labels,
         notes=app.wallets.labels.transactions,
         kinds=kinds,
         name_code=app.contract_lookup.name_code,
-        elsewhere=elsewhere,
-    )
-
-
-def build_holder_elsewhere(account: WalletAccount, wallet_name: str) -> Holder:
-    """Return the holder of an account in another wallet, with a name such as ``Main (Club)``."""
-    return Holder(
-        clean(f"{account.label} ({wallet_name})", 100), "watched" if account.is_watch_only else "other wallet"
+        elsewhere=app.wallets.build_holders_elsewhere(),
     )
 
 

@@ -90,4 +90,4 @@ def _describe_miner(app: WalletProgram) -> str:
     whose = "Your" if _is_mining(app) else "A"
     account = get_holders(app, world).describe(payee.address)
     prospects = describe_prospects(world, payee.node, at_us)
-    return f"{whose} miner pays {account}. {prospects} {warn_of_split(world, payee.node, at_us)}".rstrip()
+    return f"{whose} miner's rewards go to {account}. {prospects} {warn_of_split(world, payee.node, at_us)}".rstrip()

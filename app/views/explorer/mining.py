@@ -225,7 +225,7 @@ _REASONS: Final[dict[Status, str]] = {
     "waits": "In this run, a block is mined only when you ask for one.",
     "not allowed": "This node doesn't have permission to make blocks.",
     "dishonest": "This miner breaks the rules, and may be working on blocks that nobody else has seen.",
-    "at work": "In this run, any hash meets the target, so there are no failed attempts. The winner is chosen at random.",
+    "at work": "In this run, any hash meets the target, so no attempt fails. The winner is chosen at random.",
 }
 
 

@@ -171,7 +171,7 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
                 raise _UnclearList(
                     row.line, f"it looks like a payment, but is above the heading in line {heading.line}. {advice}"
                 )
-        notes = [f"Left out line {row.line}, {_name_skipped(row)}" for row in above]
+        notes = [f"Skipped line {row.line}, {_name_skipped(row)}" for row in above]
         notes.append(f"Skipped line {heading.line}, the heading. {layout.describe(rows)}")
     comments = {row.line for row in rows if _is_comment(row, layout, resolve)}
     notes += [f"Skipped line {line}, a comment" for line in sorted(comments)]

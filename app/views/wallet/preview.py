@@ -20,7 +20,7 @@ def preview_in_wallet(payments: Payments, sender: Address, transaction: Transact
         payments.session.cursor_us,
         transaction,
         sender=sender,
-        holders=Holders(world, wallets.get_labels()),
+        holders=Holders(world, wallets.get_labels(), elsewhere=wallets.build_holders_elsewhere()),
         accounts=[account.address for account in wallets.get_all() if not account.is_watch_only],
         known_tokens=[holding.token for holding in payments.list_holdings(sender)],
     )

@@ -35,7 +35,8 @@ from app.base.storage.wallet_files import (
     read_summary,
     read_wallet,
 )
-from app.run.address_holders import HolderKind, Holders, fold_name
+from app.base.text import clean
+from app.run.address_holders import Holder, HolderKind, Holders, fold_name
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook, Contact
 from app.views.wallet.labels import LABELS_FILE, LabelBook
 from app.views.wallet.multisig_proposals import MultisigProposal, sign_proposal
@@ -218,6 +219,13 @@ class Wallets:
             if not account.is_hidden and account.address not in own
         ]
         return sorted(found, key=lambda entry: entry[0].is_watch_only)  # a wallet with the key names it first
+
+    def build_holders_elsewhere(self) -> dict[Address, Holder]:
+        """Return the names of the accounts that only other wallets have."""
+        holders: dict[Address, Holder] = {}
+        for account, wallet_name in self.list_accounts_elsewhere():
+            holders.setdefault(account.address, build_holder_elsewhere(account, wallet_name))
+        return holders
 
     def get_holders(self, world: World) -> Holders:
         """Return the names of a run's addresses, including the user's own labels."""
@@ -537,6 +545,13 @@ def find_signer(account: WalletAccount, accounts: Sequence[WalletAccount]) -> Wa
         return account if account.path is not None else None
     signers = (signer for signer in accounts if signer.public_key in account.policy.public_keys)
     return next(signers, None) if account.policy.threshold == 1 else None
+
+
+def build_holder_elsewhere(account: WalletAccount, wallet_name: str) -> Holder:
+    """Return the holder of an account in another wallet, with a name such as ``Main (Club)``."""
+    return Holder(
+        clean(f"{account.label} ({wallet_name})", 100), "watched" if account.is_watch_only else "other wallet"
+    )
 
 
 def get_kind(account: WalletAccount) -> HolderKind:

@@ -63,7 +63,7 @@ def test_nobody_else_is_blamed_for_a_replacement_of_your_own(tmp_path: Path) -> 
 def test_a_healing_is_printed_before_the_payment_that_it_undoes(tmp_path: Path) -> None:
     actions = "20s partition n00\n21s pay 5 to Ana\n22s mine-block node=0\n120100ms heal\n"
     lines = narrate(tmp_path, actions, "--set", "traffic.rate_per_s=0")
-    healed, undone = (line for line in lines if "You healed" in line or "is undone, and waits" in line)
+    healed, undone = (line for line in lines if "You healed" in line or "was undone and is pending" in line)
     assert healed[:5] == undone[:5]
     assert "You healed" in healed
 

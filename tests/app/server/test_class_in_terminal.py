@@ -232,4 +232,4 @@ async def test_undoing_in_a_class_does_not_call_the_run_that_is_left_by_the_name
         payments.submit(payments.sign(payments.prepare(account, Transfer(bytes(range(20)), 5))))
         payments.request_coins(account.address)
         await player.press(*in_menu("Undo this payment"))
-        await player.see("They stay in the run with the payment")
+        await player.see("They remain in the run with the payment")

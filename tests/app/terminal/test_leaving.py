@@ -186,7 +186,7 @@ async def branch(player: Player) -> None:
 async def try_another_consensus(player: Player) -> None:
     await choose(player, "Try another consensus")
     if player.session.is_lesson:
-        await player.see("A lesson keeps its protocol")
+        await player.see("You can't change a lesson's")
         return
     await player.press("enter")
     await player.see("Go on with")

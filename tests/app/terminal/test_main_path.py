@@ -61,7 +61,7 @@ class Newcomer(ABC):
             if re.search(expected, shown):
                 return True
             # A page shows the notice for a moment. A dialog keeps it, also just after the press that does count.
-            has_notice = "too fast" in shown
+            has_notice = "too soon" in shown
             was_dropped = was_dropped or (has_notice and not had_notice)
             had_notice = has_notice
             if (was_dropped or has_notice) and time.monotonic() > due_s:

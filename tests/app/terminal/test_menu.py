@@ -63,6 +63,17 @@ async def test_reaches_every_command_and_new_ones_join(start_still: Any, monkeyp
         assert app.get_view_name() == "wallet"
 
 
+async def test_files_commands_by_topic(start_still: Any) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        await pilot.press("M")
+        await choose(app, pilot, "All commands")
+        await choose(app, pilot, "Wallet and accounts")
+        assert {"Send coins", "Follow the payment", "Undo this payment", "Mine now"} <= set(list_titles(app))
+        await pilot.press("escape")
+        await choose(app, pilot, "Lessons and playgrounds")
+        assert {"Lessons", "Playgrounds", "Notes for the teacher"} <= set(list_titles(app))
+
+
 async def test_digits_choose_letters_search_and_shortcuts_work(start_still: Any) -> None:
     async with start_still((80, 24)) as (app, pilot):
         await pilot.press("m")
@@ -178,7 +189,7 @@ async def test_a_dropped_enter_says_so(start_still: Any) -> None:
             await app.push_screen(Dialog(Form("A question", "Really?", button="Yes")))
             await pilot.pause()
             await pilot.press("enter")
-        assert "That enter came too fast to count" in app.get_text()
+        assert "You pressed enter too soon" in app.get_text()
 
 
 async def test_a_search_field_stays_in_place_and_alt_d_deletes_a_word(start_still: Any) -> None:

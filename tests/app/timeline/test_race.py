@@ -136,7 +136,7 @@ def test_proof_of_work_undoes_what_tendermint_holds_back():
     assert list_stages(voting) == ["waiting", "final"]
     assert [bool(timed.block.mine) for timed in mining.stale].count(True) == 1
     assert not voting.stale
-    assert "but undoes it, then includes it anew; Tendermint makes it wait" in heat.conclusion
+    assert "but undoes it, then includes it again; Tendermint makes it wait" in heat.conclusion
     for size in ((76, 15), (116, 28)):
         picture = draw(heat, *size)
         assert all(text in picture for text in ("The network is cut", "✕ undone", "again", "stale", "✔ final", "0 s"))
@@ -200,7 +200,7 @@ def test_mined_coins_can_be_spent_under_the_other_protocol_even_in_a_split(seed,
 
 
 def test_the_coins_that_stand_in_for_mined_ones_are_not_compared():
-    assert race(mine(1)).conclusion.startswith("There is no payment of yours")
+    assert race(mine(1)).conclusion.startswith("You have no payments")
 
 
 def test_a_refused_payment_has_its_reason():
@@ -235,7 +235,7 @@ def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
         assert finalisers <= later_finalisers
     assert heat.conclusion.count("but undoes it") == sum(course.is_undone for course in courses)
     returned = [course for course in courses if course.is_undone and course.state in ("confirmed", "final")]
-    assert heat.conclusion.count("includes it anew") == len(returned)
+    assert heat.conclusion.count("includes it again") == len(returned)
     if heat.conclusion.startswith("Neither undoes"):
         assert all(course.final_us < NEVER and not course.is_undone for course in courses)
 

@@ -52,7 +52,7 @@ def build_card(
     return [
         [("address " if width < CRAMPED_CELLS else "address   ", "muted"), (address, "accent"), *copying],
         [
-            ("spendable " if is_live else "spendable then ", "muted"),
+            ("spendable " if is_live else "spendable at that time ", "muted"),
             (format_amount(view.balance.spendable, app.ledger, 4), "strong"),
             *paying,
         ],

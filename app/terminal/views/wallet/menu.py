@@ -97,8 +97,10 @@ MENU: Final[tuple[Choice, ...]] = (
         "Backup on paper",
         "get a sheet for writing down your recovery phrase",
     ),
-    Choice(_call("wallet_dialogs.manage:export_key_file"), "Copy the key file", "it stays encrypted"),
-    Choice(_call("wallet_dialogs.manage:import_key_file"), "Restore from a key file", "as another wallet"),
+    Choice(_call("wallet_dialogs.manage:export_key_file"), "Copy the key file", "the copy stays encrypted"),
+    Choice(
+        _call("wallet_dialogs.manage:import_key_file"), "Restore from a key file", "add the file as a separate wallet"
+    ),
     Choice(_call("wallet_dialogs.manage:change_password"), "Change the password"),
     Choice(
         _call("wallet_dialogs.manage:set_auto_lock"),

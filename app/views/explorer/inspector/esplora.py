@@ -229,13 +229,15 @@ class Esplora:
         route = f"{kind}/{name}/raw"
         found = verify(self._get(route)) or verify(self._get(route))
         if found is None:
-            raise ServerProblem(f"What {self._host} has sent for {name} fails its checks, so it was dropped.")
+            raise ServerProblem(f"The data that {self._host} sent for {name} failed its checks and was discarded.")
         return found
 
     def _get_hash(self, route: str) -> str:
         text = self._get(route).decode("ascii", "replace").strip()
         if not _HASH.fullmatch(text):
-            raise ServerProblem(f"{self._host} doesn't answer as Esplora does. Its address usually ends with /api.")
+            raise ServerProblem(
+                f"{self._host} doesn't respond like an Esplora server. The address usually ends with /api."
+            )
         return text
 
     def _get(self, route: str) -> bytes:
@@ -258,7 +260,7 @@ class Esplora:
                     self._next_s = time.monotonic() + self._compute_wait(error, attempt)
             except (OSError, HTTPException, ValueError) as error:
                 raise ServerProblem(f"{self._host} can't be reached: {getattr(error, 'reason', error)}") from None
-        raise ServerProblem(f"{self._host} is busy, or limits how often it may be asked (status {status}). Try later.")
+        raise ServerProblem(f"{self._host} is busy or is limiting requests (status {status}). Try later.")
 
     def _compute_wait(self, error: HTTPError, attempt: int) -> float:
         """Return how long to wait after an error. Raises ServerProblem if asking again is of no use."""

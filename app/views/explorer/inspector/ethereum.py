@@ -116,23 +116,23 @@ class RealEthereumTransaction:
         return tuple(self._iter_checks())
 
     def _iter_checks(self) -> Iterator[DataCheck]:
-        good = f"It leads to the signer 0x{(self.signer or b'').hex()}. Any change leads to another one."
+        good = f"It recovers to the signer 0x{(self.signer or b'').hex()}. Any change would give a different signer."
         yield build_check("signature", holds=self.signer is not None, good=good, bad="It is nobody's.")
         yield self._check_low_s()
         problem = self._find_malformed()
-        yield build_check("form", holds=not problem, good="Its fields are as its type needs them.", bad=problem)
+        yield build_check("form", holds=not problem, good="It has the fields that its type requires.", bad=problem)
         yield skip_check("gas limit", "What it needs depends on its form.") if problem else self._check_gas()
         yield from self._iter_size_checks()
         if "max_tip_per_gas" in self.items:
             is_covered = self.get_number("max_tip_per_gas") <= self.get_number("max_fee_per_gas")
             yield build_check("tip", holds=is_covered, good="It is within the fee cap.", bad="It exceeds the fee cap.")
         if "blob_hashes" in self.items:
-            yield skip_check("blobs", "Only their hashes are a part of the transaction.")
+            yield skip_check("blobs", "Only their hashes are part of the transaction.")
         if "authorizations" in self.items:
             yield skip_check("authorizations", "The chain skips any whose signature, chain ID or nonce doesn't fit.")
         yield skip_check("account", "Only the chain knows the nonce and the balance.")
         yield skip_check("base fee", "Only the chain knows whether it offers enough per gas.")
-        yield skip_check("execution", "No code was run. It may fail, or do other things than the review says.")
+        yield skip_check("execution", "No code was run. It may fail, or behave differently from what the review says.")
 
     def _break_later_rule(self, name: str, rule: str, problem: str, newest_type: int) -> DataCheck:
         """Return a check that a rule fails. Only types up to ``newest_type`` existed before that rule."""
@@ -166,7 +166,7 @@ class RealEthereumTransaction:
             return "Its type needs a chain ID."
         if any(digest[0] != gas.BLOB_HASH_VERSION for digest in self.items.get("blob_hashes", ())):
             return f"A blob hash must begin with its version, {gas.BLOB_HASH_VERSION}."
-        return "No account can use so high a nonce (EIP-2681)." if self.get_number("nonce") >= gas.MAX_NONCE else ""
+        return "No account can use a nonce this high (EIP-2681)." if self.get_number("nonce") >= gas.MAX_NONCE else ""
 
     def _check_gas(self) -> DataCheck:
         name = "gas limit"

@@ -13,7 +13,7 @@ from app.views.explorer.raw import ByteRange
 from chain.contracts.rlp import encode_rlp
 
 _MEANINGS: Final = {
-    "version": "Which rules it may use. Numbers are stored with their lowest byte first.",
+    "version": "Determines which rules apply. Numbers are stored with their lowest byte first.",
     "previous block": "The hash of the previous header, with its bytes in the reverse of the usual order.",
     "Merkle root": "One hash that commits to all transactions and their order.",
     "time": "Seconds since 1970, by the miner's clock.",
@@ -21,14 +21,14 @@ _MEANINGS: Final = {
     "nonce": "The number that miners vary until the header's hash meets the target.",
     "count": "The number of items that follow.",
     "length": "The number of bytes that follow.",
-    "SegWit marker": "Says that witnesses follow the outputs (BIP 144). It is not a part of the ID.",
+    "SegWit marker": "Says that witnesses follow the outputs (BIP 144). It is not part of the ID.",
     "source": "The ID of the transaction whose output is spent; zeros in a coinbase.",
     "source index": "Which output of that transaction is spent.",
     "script": "In an input, the unlocking script, or a coinbase's free text. In an output, the locking script.",
     "sequence": "Switches the lock time on, and can demand a wait after the spent output (BIP 68).",
     "amount": "Satoshis; a bitcoin has 100 000 000.",
-    "item": "An item of the witness, such as a signature or a script. It is not a part of the ID.",
-    "lock time": "The height or time after which a block may contain the transaction; 0 for at once.",
+    "item": "An item of the witness, such as a signature or a script. It is not part of the ID.",
+    "lock time": "The height or time after which a block may contain the transaction; 0 means immediately.",
 }
 
 

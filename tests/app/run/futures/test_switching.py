@@ -106,7 +106,7 @@ def test_keeps_faults_and_names_what_is_left_out() -> None:
     replay = switch(original, "tendermint")
     assert not replay.simulation.world.network.links.is_online_now(5)
     notes = " ".join(replay.notes)
-    assert "Left out 2 times: “Have n01 mine a block”" in notes
+    assert "Skipped “Have n01 mine a block”" in notes
     assert "node n02 does not mine" in notes
 
 
@@ -125,7 +125,7 @@ def test_coins_that_a_fault_holds_up_arrive_once_when_it_ends() -> None:
         original.submit(command)
     original.run_until("1s")
     replay = switch(original, "raft")
-    assert "Your coins have not reached your node here yet." in replay.notes
+    assert "Your coins haven't reached your node in this run yet." in replay.notes
     run = replay.simulation
     run.submit(c.Heal())
     run.run_until(run.now_us + 60 * SECOND)
@@ -179,7 +179,7 @@ async def test_both_runs_are_futures_after_a_restart(tmp_path: Path, monkeypatch
     async with play(tmp_path, (80, 24), scenario="sandbox") as player:
         await player.advance(5)
         await player.press(*in_menu("Try another consensus"), "enter")
-        await player.see("Go on with Tendermint", "no payment of yours")
+        await player.see("Go on with Tendermint", "no payments to compare")
         await player.press("enter")
         if is_killed:
             await player.app.write_journal()

@@ -198,7 +198,7 @@ def test_a_payment_keeps_its_row_if_a_fork_undoes_its_token():
         payer.simulation.submit(command)
         payer.run(3)
     assert read_rows(payer, payment) == ["−5 GLD → Pia: pending"]
-    assert describe(payer, payment) == "Your payment of 5 GLD to Pia is undone, and waits again"
+    assert describe(payer, payment) == "Your payment of 5 GLD to Pia was undone and is pending again"
 
 
 @pytest.mark.crossing

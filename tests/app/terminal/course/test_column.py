@@ -81,7 +81,7 @@ async def test_a_lesson_asks_for_a_guess_and_is_saved_when_finished(lesson: tupl
     assert "✓ All nodes" in text
     assert "Your guess: " in text
     assert app.screen is app.home, "a finger was on its way when the link appeared"
-    assert "That click came too fast" in app.notices[-1]
+    assert "You clicked too soon" in app.notices[-1]
     await pilot.click(offset=app.find_text("next lesson"))
     assert app.screen is not app.home
     marks = app.saves.read("forks")["bookmarks"]

@@ -74,7 +74,7 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
         menu = learner.read_screen().replace("│ │ ", "")
         assert "Next: " in menu
         assert not [other.name for other in list_headings() if other.idea[:40] in menu], "it may be the answer"
-        assert not [notice for notice in learner.app.notices if "too fast" in notice]
+        assert not [notice for notice in learner.app.notices if "too soon" in notice]
     assert flaws == []
 
 

@@ -35,7 +35,7 @@ async def test_a_fan_chart_shows_possible_futures(start_still: Start, monkeypatc
         assert "The chain forks in" in text
         assert "of 3 futures" in text
         assert "00:01:40 ●━┳" in text
-        assert "it does not happen" in text
+        assert "the chain does not fork" in text
         assert app.session.simulation.compute_digest() == before
 
 
@@ -50,12 +50,12 @@ async def test_a_result_does_not_steal_keyboard_input(start_still: Start, monkey
     monkeypatch.setattr(futures, "COUNT", 2)
     async with start_still((80, 24), seconds=100) as (app, pilot):
         await pilot.press("6", "H")
-        await app.wait_until(lambda: "None has ended yet" in str(app.run_shown.results))
+        await app.wait_until(lambda: ": 0 finished" in str(app.run_shown.results))
         await pilot.press("question_mark")
         assert "Each future continues from the same past" in app.get_text()
         await pilot.press("escape", *in_menu("Glossary"), *"rai")
         may_end.set()
-        await app.wait_until(lambda: any("The Lab has the picture" in notice for notice in app.notices))
+        await app.wait_until(lambda: any("The chart for that run" in notice for notice in app.notices))
         await pilot.press(*"ser")
         assert app.screen.query_one(Input).value == "raiser"
 

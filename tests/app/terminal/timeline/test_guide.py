@@ -133,7 +133,7 @@ async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
     async with play(begun, SIZE, VIEWS) as player:
         await player.see("The network is cut.", "Pay Mei 5 coins  ↵")
         await player.press("escape")
-        await player.see("the network is whole again")
+        await player.see("the network is reconnected")
         assert not find_active(player.app.world)
 
 
@@ -146,7 +146,7 @@ async def test_a_double_press_takes_one_offer(begun):
             await player.press("enter")
         assert len(player.session.simulation.log) == 1
         assert player.app.screen is player.app.home
-        await player.see("too fast")
+        await player.see("too soon")
 
 
 async def test_enter_returns_from_the_past(begun):

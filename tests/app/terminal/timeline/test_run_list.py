@@ -223,7 +223,7 @@ async def test_renaming_shows_everywhere_at_once_and_deleting_leaves_a_named_sav
         await player.press(*in_menu("Futures"), "down", "enter")
         await player.see("chainroom  mine")
         await player.press(*in_menu("Futures"), "up", "f8")
-        await player.see("The run “Monday” will be deleted", "Its save stays")
+        await player.see("The run “Monday” will be deleted", "Its save is kept")
         await player.press("enter")
         assert list_own(saves, player.session) == {"your network": ["mine"], "saved by you": ["Monday", "calm"]}
 
@@ -254,7 +254,7 @@ async def test_a_demonstration_and_its_run_are_deleted_apart(saves, tmp_path, ke
         await player.press("o", "f8")
         await player.see("The save “Week 1” will be deleted", "The run instead")
         await player.press(*keys)
-        await player.see("The save instead" if keys else "Its run stays")
+        await player.see("The save instead" if keys else "Its run is kept")
         await player.press("enter")
         await player.until(lambda: len(saves.get_own_entries()) == 1)
         assert [*list_own(saves, player.session)] == [heading]
@@ -263,7 +263,7 @@ async def test_a_demonstration_and_its_run_are_deleted_apart(saves, tmp_path, ke
 async def test_a_run_that_is_open_in_another_window_is_not_said_to_go_for_good(saves, tmp_path):
     keep_run(saves, build_document(work(build_session("quiet", 1, None))))
     elsewhere = build_session("classroom", 9, None)
-    assert "for good" in RunList(saves, elsewhere).describe_deletion("last")
+    assert "permanently" in RunList(saves, elsewhere).describe_deletion("last")
     async with play(tmp_path, (80, 24), ("network",)) as player:
         await player.app.write_journal()
         assert "open in another chainroom" in RunList(saves, elsewhere).describe_deletion("last")

@@ -143,7 +143,7 @@ async def test_the_menu_judges_the_payment_that_is_followed_rather_than_the_late
         await player.press("3", *in_menu("Follow the payment"))
         await player.expect(FollowPage)
         await player.press("M", *"undo")
-        await player.see("Not now. Only a payment")
+        await player.see("Not now. You can only undo")
 
 
 async def test_nothing_is_undone_in_a_future_that_lacks_some_of_its_commands_so_far(home):

@@ -73,7 +73,7 @@ def take(terminal: Terminal, offer: str) -> None:
 
     def is_taken(shown: str) -> bool:
         nonlocal due_s, is_refused
-        is_refused = is_refused or "too fast" in shown  # the warning may be gone when the next press is due
+        is_refused = is_refused or "too soon" in shown  # the warning may be gone when the next press is due
         if find_offer(shown) == offer and is_refused and time.monotonic() > due_s:
             terminal.press(ENTER)
             due_s = time.monotonic() + AGAIN_AFTER_S

@@ -87,7 +87,7 @@ class _GivenForm(Form):
             take_paste=self._take_paste, placeholder="paste here, or type a file's path", compact=True, classes="entry"
         )
         lead = (
-            "Raw data, as block explorers and nodes give it. To check a transaction's inputs, open its sources first."
+            "Paste raw data from a block explorer or a node. To check a transaction's inputs, open its sources first."
         )
         super().__init__("Open real data", lead, [self._input], "Open", act=lambda _: self._open(self._input.value))
 

@@ -104,7 +104,7 @@ class RealPage(EntityPage):
         if merkle:
             self._focus_table(merkle[0])
         else:
-            self.app.show_notice("A Merkle proof needs the whole block. Open that, and the transaction in it.")
+            self.app.show_notice("A Merkle proof needs the whole block. Open the block first, then the transaction.")
 
     def action_tamper(self) -> None:
         """Change one bit of a field, and open the copy."""

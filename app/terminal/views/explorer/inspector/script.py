@@ -155,7 +155,9 @@ class ScriptScreen(Screen[None]):
         lines = []
         if instruction := self._get_instruction(step):
             meaning = (
-                "Is skipped, because its branch isn't taken." if step.is_skipped else explain_instruction(instruction)
+                "This is skipped because its branch isn't taken."
+                if step.is_skipped
+                else explain_instruction(instruction)
             )
             lines.append(
                 Content.assemble((clean(name_instruction(instruction, self._labels), 40), "bold"), "  ", meaning)

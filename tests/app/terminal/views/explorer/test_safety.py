@@ -68,13 +68,13 @@ async def test_reversal_probability_matches_published_tables(
             lambda: sum(count for _, count in futures.get_samples(world).get(payment.id, {}).values()) == 6
         )
         assert len(app.screen.query_one(futures.SafetyChart).curve.samples) == 3
-        assert "of 6 futures lost it." in app.screen.query_one(futures.SafetyChart).curve.lines[1]
+        assert "of 6 futures." in app.screen.query_one(futures.SafetyChart).curve.lines[1]
 
 
 async def test_the_palette_shows_how_long_a_shop_should_wait(start_still: Start) -> None:
     async with start_still((80, 24), seconds=120) as (app, pilot):
         await pilot.press("ctrl+p", *"how long should a shop wait")
-        await app.wait_until(lambda: "See after how many blocks" in app.get_text())
+        await app.wait_until(lambda: "See how many blocks" in app.get_text())
         await pilot.press("enter")
         await app.wait_until(lambda: "An attacker with ◂ 10 % ▸" in app.get_text())
         assert " · 4 blocks" in app.get_text()

@@ -74,7 +74,7 @@ async def test_futures_call_a_payment_in_a_lasting_partition_undecided(start_sti
     payer.send()
     async with start_still(seconds=20, run=payer.simulation) as (app, pilot):
         await pilot.press("end", "H")
-        await app.wait_until(lambda: isinstance(app.screen, TextDialog) and "0  it does not happen" in app.get_text())
+        await app.wait_until(lambda: isinstance(app.screen, TextDialog) and "0  the payment is not" in app.get_text())
         text = app.session.results[FUTURES].text
         assert "undecided in 2 of them. The partition never heals" in text
         assert " CR from " in text

@@ -307,7 +307,7 @@ async def test_a_public_network_has_nothing_to_grant(start_still: Start) -> None
         await pilot.pause()
         await pilot.press("g")
         await pilot.pause()
-        assert app.notices[-1] == "This network is public, so everyone may do everything."
+        assert app.notices[-1] == "This network is public, so no permissions are needed."
 
 
 def test_a_node_without_read_permission_says_so() -> None:

@@ -161,7 +161,7 @@ async def test_other_wallets_can_be_paid_and_change_no_name(home):
         await player.see("Dues", "other wallet")
         await player.press("escape", "escape")
         await player.pay("Dues", "3")
-        await player.see("Dues (Club)  other wallet")
+        await player.see("You pay 3 CR to Dues (Club).", "Dues (Club)  other wallet")
         await player.sign()
         await player.see("→ Dues (Club)")
         assert player.payments[0].other == club.get_public()[1][0].address

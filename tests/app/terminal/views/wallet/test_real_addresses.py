@@ -59,7 +59,7 @@ async def test_the_page_shows_addresses_and_no_secret(tmp_path: Path, monkeypatc
         assert "abandon" not in player.text
         await player.press("escape")
         player.app.is_presenting = True
-        with pytest.raises(real_addresses.ChainroomError, match="Everyone sees this screen"):
+        with pytest.raises(real_addresses.ChainroomError, match="Everyone can see this screen"):
             await show_addresses(player.app)
         monkeypatch.setattr(real_addresses, "find_spec", lambda _: None)
         with pytest.raises(real_addresses.ChainroomError, match="need the package bip-utils"):

@@ -105,3 +105,13 @@ async def test_cancelling_a_multisig_list_shows_all_its_payments(home):
         await player.see("→ Sam")
         await player.press("x")
         await player.see("cancels    4 CR to Baker", "9 CR to Sam")
+
+
+async def test_all_buttons_fit_a_narrow_window(home):
+    async with play_with_coins(home) as player:
+        await fund_multisig(player)
+        await sign_payment(player, "8")
+        await player.pilot.resize_terminal(60, 24)
+        await player.see("Sign  s", "Copy  y", "File  w", "Paste  p", "Read  f", "Delete", "Send  ↵")
+        await player.click("Delete")
+        await player.see("This deletes the payment")

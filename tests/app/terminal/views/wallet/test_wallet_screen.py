@@ -163,7 +163,7 @@ async def test_a_second_payment_with_the_same_coins_waits_for_more(home: Path) -
         for name, amount in (("Omar", "80"), ("Ines", "70")):
             await player.pay(name, amount)
             if name == "Ines":
-                await player.see("waits until more coins arrive")
+                await player.see("will wait until more coins arrive")
             await player.sign()
             await player.until(lambda name=name: len(player.payments) == (2 if name == "Omar" else 3))
         assert player.payments[0].state == "queued"
@@ -575,12 +575,12 @@ async def test_a_simulated_customer_pays_what_is_requested(home: Path, scenario:
         dialog.query_one("#amount", Input).value = "1000000000"
         dialog.query_one("#memo", Input).value = "bike"
         await player.press("f3")
-        await player.see("Nobody here can pay this")
+        await player.see("Nobody here can afford this")
         dialog.query_one("#amount", Input).value = "12.5"
         await player.press("f3")
         await player.home_again()
         await player.until(lambda: len(player.payments) == 2)
-        await player.see("pays you", "+12.5", "bike")
+        await player.see("is paying you", "+12.5", "bike")
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
         list(iter_verification(record(player.session.simulation)))  # raises if the run doesn't replay
         player.session.submit(TakeNode(1, "Ana", player.app.wallets.accounts[0].address))

@@ -79,4 +79,4 @@ def test_names_the_network_of_a_server(esplora):
     esplora.bodies[f"block/{block.header.hash.hex()}/raw"] = block.serialize(check_validity=False)
     assert ask(esplora, pay()).fields["network"] == "regtest"
     assert Verdict(block.header.hash, "--esplora", esplora.url).fields["network"] == "regtest"
-    assert "fails its checks" in Verdict(block.header.hash, "--esplora", esplora.url, "--network", "mainnet").output
+    assert "failed its checks" in Verdict(block.header.hash, "--esplora", esplora.url, "--network", "mainnet").output

@@ -80,7 +80,7 @@ def test_a_transaction_is_taken_out_of_the_list_with_its_blobs(kind, others, is_
 @pytest.mark.parametrize(
     ("kind", "changes", "check", "beginning"),
     [
-        (3, {}, "form", "Its fields are"),
+        (3, {}, "form", "It has the fields"),
         (3, {"to": b""}, "form", "Its type needs a recipient"),
         (3, {"blob_hashes": []}, "form", "Its type needs a recipient and blob hashes"),
         (4, {"authorizations": []}, "form", "Its type needs a recipient and authorizations"),

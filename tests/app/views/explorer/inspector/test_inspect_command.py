@@ -179,7 +179,7 @@ def test_contacts_no_server_unasked(esplora) -> None:
 def test_a_fetched_block_is_verified_and_cached(esplora) -> None:
     genesis = build_example("genesis")
     esplora.bodies = {"block-height/0": GENESIS.encode(), f"block/{GENESIS}/raw": flip_bit(genesis, 150, "").raw}
-    assert "fails its checks" in inspect(0, "--esplora", esplora.url).stderr
+    assert "failed its checks" in inspect(0, "--esplora", esplora.url).stderr
     esplora.bodies[f"block/{GENESIS}/raw"] = genesis.raw
     esplora.failures = [(429, {"Retry-After": "0"}), (503, {})]
     assert GENESIS in inspect(0, "--esplora", esplora.url).stdout
