@@ -33,13 +33,13 @@ STEP = re.compile(r"step\s+(\d+)\s+of")
 
 
 async def confirm(page: Page, expected: str) -> None:
-    """Press enter, and again if the program says that it came too fast."""
+    """Press enter, and again if the program says that it came too soon."""
     screen = page.locator(".xterm-rows")
     async with wait_for(expected):
         while True:
             await page.wait_for_timeout(1000)  # time to read the question
             await press(page, "Enter")
-            await expect(screen).to_contain_text(re.compile(f"{expected}|too fast"))
+            await expect(screen).to_contain_text(re.compile(f"{expected}|too soon"))
             with suppress(AssertionError):
                 return await expect(screen).to_contain_text(re.compile(expected), timeout=10_000)
 

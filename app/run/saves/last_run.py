@@ -128,7 +128,7 @@ def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf
             saved_s = min(written_s, time.time())
             replace_save(saves, LAST, put_tag(document, tag), Remains(aside), saved_s=saved_s, other_tables=tables)
     except ChainroomError as error:
-        return f"The run could not be saved: {error}."
+        return f"The run was not saved: {error}."
     return ""
 
 

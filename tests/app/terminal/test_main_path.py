@@ -33,7 +33,7 @@ MINED = re.compile(r"▎ \w+ in block #|Press esc to go back")
 """The caption of the block. A busy machine may paint only the last one."""
 READING_S = MOMENT_S + 0.3
 AGAIN_AFTER_S = 5.0
-"""Time after which a press is repeated if the program says that it came too fast."""
+"""Time after which a press is repeated if the program says that it came too soon."""
 
 
 class Newcomer(ABC):

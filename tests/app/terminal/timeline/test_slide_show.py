@@ -208,7 +208,7 @@ async def test_an_authors_account_is_only_shown_and_leaves_with_her_captions(sta
             assert f"{name} · read-only" in app.get_text()
             assert encode_address(faucet) in app.get_text()
         await pilot.press("s")
-        assert "read-only" in app.notices[-1]
+        assert "only view it" in app.notices[-1]
         assert len(app.wallets.accounts) == 1
         await pilot.press("f")
         assert "Throwaway · unlocked" in app.get_text()

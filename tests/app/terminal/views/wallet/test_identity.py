@@ -78,7 +78,7 @@ async def test_the_send_form_takes_what_it_suggests(home):
             form.fill(recipient.label, "3")
             assert form.read()[0].payment.recipient == recipient.address
         form.fill("RENT", "3")
-        await player.see("fits 2 names")
+        await player.see("matches 2 names")
 
 
 async def test_a_scheduled_payment_names_the_wallet_that_it_waits_for(home):
