@@ -29,7 +29,7 @@ import msgspec
 from chain.crypto import merkle
 from chain.crypto.hashing import HASH_BYTES, digest
 from chain.encoding import decode, encode
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, describe_error, format_value
 from chain.ledger.actions import Anchor
 from chain.ledger.block import Header
 from chain.ledger.transaction import SignedTransaction
@@ -132,7 +132,7 @@ def take_steps(steps: Iterator[ProofStep], problem: str) -> tuple[ProofStep, ...
             if not step.is_good:
                 break
     except (InvalidInput, ValueError) as error:
-        taken.append(ProofStep("form", False, f"{problem}: {error}"))
+        taken.append(ProofStep("form", False, f"{problem}: {describe_error(error)}"))
     return tuple(taken)
 
 
@@ -185,7 +185,8 @@ def read_anchor_proof(document: object) -> AnchorProof:
     try:
         typed = msgspec.convert(document, AnchorProof)
     except (msgspec.ValidationError, RecursionError) as error:
-        raise InvalidInput("anchor proof", str(error), "a proof exported by chainroom") from None
+        sentence = f"This is not an anchor proof exported by chainroom ({format_value(str(error))})."
+        raise InvalidInput("anchor proof", str(error), "a proof exported by chainroom", sentence=sentence) from None
     if (typed.kind, typed.version) != (KIND, VERSION):
         raise InvalidInput("anchor proof", f"{typed.kind} {typed.version}", f"{KIND} {VERSION}")
     return typed

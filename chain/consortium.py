@@ -15,6 +15,7 @@ from chain.rules_version import RULES_VERSION, merge_tables, read_earlier_defaul
 from chain.simulation.signer import Signer
 from chain.units import Address
 from chain.wallet.address import decode_address
+from chain.wording import describe_unknown_node
 
 MEMBER_COINS: Final = 1_000
 """Coins of each member account at genesis."""
@@ -48,13 +49,18 @@ def check_access(parameters: AccessParameters, nodes: int) -> None:
     if parameters.kind == "public":
         for key, listed in (lists | {"send": parameters.send}).items():
             if listed is not None:
-                raise InvalidScenario(f"access.{key}", str(list(listed)), "a list under access.kind private or hybrid")
+                sentence = "This list can only be used if access.kind is private or hybrid."
+                raise InvalidScenario(
+                    f"access.{key}", str(list(listed)), "a list under access.kind private or hybrid", sentence=sentence
+                )
         return
     resolved = _resolve_nodes(parameters, nodes)
     for key, listed in lists.items():
         for index, node in enumerate(listed or ()):
             if node >= nodes:
-                raise InvalidScenario(f"access.{key}[{index}]", node, f"0 to {nodes - 1}")
+                raise InvalidScenario(
+                    f"access.{key}[{index}]", node, f"0 to {nodes - 1}", sentence=describe_unknown_node(node, nodes)
+                )
     for (lower, _), (upper, _) in (NODE_LISTS[:2], NODE_LISTS[1:]):
         missing = sorted(set(resolved[upper]) - set(resolved[lower]))
         if missing:

@@ -18,6 +18,7 @@
     │   ├── InvalidMessage          a vote or another consensus message
     │   ├── AccessRefused           a read without permission
     │   └── CommandRefused          a command that cannot be applied at the moment
+    │       ├── InputRefused        because of an invalid value
     │       └── NodeRefused         because of the nodes that it is given to
     ├── Missing                     a metric that has no value in a run (chain/analytics/view.py)
     ├── InvalidProtocol             a mistake in a user's protocol file, with its name and line
@@ -32,10 +33,10 @@
 
 import copyreg
 from collections.abc import Sequence
-from typing import Any, Final, NamedTuple, Self
+from typing import Any, NamedTuple, Self
 
-MAX_SHOWN: Final = 80
-"""Characters of an offending value that a message shows."""
+from chain.wording import end_sentence, name_subject, quote_key, quote_value, state_requirement
+from chain.wording import format_value as format_value  # noqa: PLC0414 (used with the errors)
 
 
 class Mistake(NamedTuple):
@@ -49,6 +50,43 @@ class Mistake(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.key}: {self.reason}" if self.key else self.reason
+
+    def describe(self, subject: str = "", *, is_in_file: bool = False) -> str:
+        """Return the mistake as people read it. ``subject`` replaces the key, for example with an option."""
+        label = subject or self.key
+        return end_sentence(f"{label}: {self.reason}" if label else self.reason)
+
+
+class WrongValue(Mistake):
+    """A value that is not allowed. Its reason can enter digests, so its description is built from the other fields."""
+
+    __slots__ = ()
+
+    def describe(self, subject: str = "", *, is_in_file: bool = False) -> str:
+        """Say what the value must be."""
+        subject = subject or (quote_key(self.key) if is_in_file else name_subject(self.key))
+        given = quote_value(self.value)
+        return f"{subject} {state_requirement(self.value, self.allowed, given, subject=subject, is_in_file=is_in_file)}"
+
+
+class KeyMistake(Mistake):
+    """A mistake whose reason continues a sentence that begins with its key: ``is missing``."""
+
+    __slots__ = ()
+
+    def describe(self, subject: str = "", *, is_in_file: bool = False) -> str:
+        """Return the key and the reason as a sentence."""
+        return end_sentence(f"{subject or quote_key(self.key)} {self.reason}")
+
+
+class ExplainedMistake(Mistake):
+    """A mistake whose reason is a sentence that can stand alone."""
+
+    __slots__ = ()
+
+    def describe(self, subject: str = "", *, is_in_file: bool = False) -> str:
+        """Return the sentence, after the key if that tells where the mistake is."""
+        return super().describe(subject) if subject or is_in_file or "." in self.key else self.reason
 
 
 class ChainroomError(Exception):
@@ -73,14 +111,21 @@ class ChainroomError(Exception):
 
 
 class InvalidInput(ChainroomError):
-    """A value that is not allowed. The message names the value and what is allowed."""
+    """A value that is not allowed. Its ``str`` can enter digests and must not change; display ``describe_error``.
 
-    def __init__(self, thing: str, value: object, allowed: str) -> None:
+    ``allowed`` completes “The thing must be …”. Where that would not read well, ``sentence`` is displayed instead.
+    """
+
+    sentence = ""
+
+    def __init__(self, thing: str, value: object, allowed: str, *, sentence: str = "") -> None:
+        self.sentence = sentence
         self.thing = thing
         self.value = value
         self.allowed = allowed
         reason = f"'{format_value(value)}' is not allowed; allowed: {allowed}"
-        self._mistakes = [Mistake(thing, reason, value, allowed)]
+        kind = ExplainedMistake if sentence else WrongValue
+        self._mistakes = [kind(thing, sentence or reason, value, allowed)]
         super().__init__(f"{thing}: {reason}")
 
     @classmethod
@@ -93,11 +138,13 @@ class InvalidInput(ChainroomError):
         return error
 
 
-def format_value(value: object) -> str:
-    """Return at most ``MAX_SHOWN`` printable characters, without control characters or line breaks."""
-    shown = value if isinstance(value, str) else repr(value)
-    shown = "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in shown[: MAX_SHOWN + 1])
-    return shown if len(shown) <= MAX_SHOWN else shown[: MAX_SHOWN - 3] + "..."
+def describe_error(error: BaseException) -> str:
+    """Return an error's message for people. Use it instead of ``str`` wherever an InvalidInput may be displayed."""
+    if isinstance(error, InvalidInput) and error.sentence:
+        return error.list_mistakes()[0].describe()
+    if isinstance(error, InvalidInput) and str(error) == "\n".join(map(str, error.list_mistakes())):
+        return "\n".join(mistake.describe() for mistake in error.list_mistakes())
+    return str(error)  # it has words of its own
 
 
 class InvalidMnemonic(InvalidInput):
@@ -107,9 +154,9 @@ class InvalidMnemonic(InvalidInput):
 class InvalidAddress(InvalidInput):
     """A text that is not an address on this network. ``hint`` helps to find the mistake."""
 
-    def __init__(self, thing: str, value: object, allowed: str, hint: str = "") -> None:
+    def __init__(self, thing: str, value: object, allowed: str, hint: str = "", *, sentence: str = "") -> None:
         self.hint = hint
-        super().__init__(thing, value, f"{allowed}; {hint}" if hint else allowed)
+        super().__init__(thing, value, f"{allowed}; {hint}" if hint else allowed, sentence=sentence)
 
 
 class InvalidEncoding(InvalidInput):
@@ -151,6 +198,14 @@ class AccessRefused(RuleBroken):
 
 class CommandRefused(RuleBroken):
     """A command that cannot be applied at the moment."""
+
+
+class InputRefused(CommandRefused):
+    """A command with an invalid value. ``recorded`` is the wording that enters the digest in place of the message."""
+
+    def __init__(self, rule: str, error: InvalidInput, recorded: str) -> None:
+        self.recorded = recorded
+        super().__init__(rule, describe_error(error).removesuffix("."))
 
 
 class NodeRefused(CommandRefused):

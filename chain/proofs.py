@@ -24,7 +24,7 @@ import msgspec
 from chain.anchors import Partner, ProofStep, Verdict, build_path, check_seal, iter_path, seal, take_steps
 from chain.crypto import trie
 from chain.encoding import decode, encode
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, format_value
 from chain.ledger.block import Header, Receipt
 from chain.ledger.state import EMPTY_ACCOUNT, AccountState
 from chain.ledger.transaction import SignedTransaction
@@ -218,10 +218,14 @@ def _read(document: object) -> TransactionProof | BalanceProof:
     try:
         proof = msgspec.convert(document, form)
     except (msgspec.ValidationError, RecursionError) as error:
-        raise InvalidInput(f"{name} proof", str(error), "a document written by chainroom") from None
+        sentence = f"This is not a proof written by chainroom ({format_value(str(error))})."
+        raise InvalidInput(f"{name} proof", str(error), "a document written by chainroom", sentence=sentence) from None
     missing = [name for name in form.__struct_fields__ if name not in table and name != "decimals"]
     if missing:
-        raise InvalidInput(f"{name} proof", f"no {', no '.join(missing)}", "a document written by chainroom")
+        sentence = f"This is not a proof written by chainroom (no {', no '.join(missing)})."
+        raise InvalidInput(
+            f"{name} proof", f"no {', no '.join(missing)}", "a document written by chainroom", sentence=sentence
+        )
     if len(proof.headers) > MAX_HEADERS:
         raise InvalidInput("headers of a proof", len(proof.headers), f"at most {MAX_HEADERS}")
     return proof

@@ -27,7 +27,7 @@ import msgspec
 
 from chain import scenario as scenarios
 from chain.consensus.protocol_file import MissingProtocol
-from chain.errors import ChainroomError, InvalidProtocol, InvalidReplay, ReplayDiverged
+from chain.errors import ChainroomError, InvalidProtocol, InvalidReplay, ReplayDiverged, describe_error
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
 from chain.simulation.commands import CommandEntry, SetPayee
 from chain.simulation.history import SHORT_DIGEST_BYTES, History
@@ -199,7 +199,7 @@ class Replay:
             raise
         except (ChainroomError, ValueError) as error:
             self.check_comparable()
-            raise InvalidReplay(f"this run is damaged: {error}") from None
+            raise InvalidReplay(f"this run is damaged: {describe_error(error)}") from None
         self.simulation.feed(self.document.commands)
         self.is_finished = False
         """Whether the run has reached its recorded end and all comparisons have passed."""

@@ -36,6 +36,7 @@ from chain.simulation.simulation import Simulation
 from chain.simulation.world import Actor, WorldSetup
 from chain.toml_reader import TomlReader
 from chain.units import COIN, COIN_DECIMALS, Address, NodeId, Span, TimeUs
+from chain.wording import describe_unknown_node
 from chain.work import KEY_WORK, spend
 
 FAUCET_COINS = 10_000_000
@@ -154,9 +155,9 @@ def find_kind(table: Mapping[str, Any]) -> Kind:
 # Reading ---------------------------------------------------------------------------------------------------------
 
 
-def load_scenario(text: str, name: str) -> Scenario:
+def load_scenario(text: str, name: str, *, file_name: str = "") -> Scenario:
     """Read a scenario from TOML. Raises InvalidScenario with all mistakes and their lines."""
-    with TomlReader(InvalidScenario, text, f"scenario {name}") as reader:
+    with TomlReader(InvalidScenario, text, f"scenario {name}", shown_name=file_name) as reader:
         return _read_table(reader, {"name": name} | reader.parse(), RULES_VERSION)
 
 
@@ -220,7 +221,8 @@ def _apply_setting(table: dict[str, Any], setting: str, given: dict[str, Any]) -
     value = given.get(setting, text.strip())
     path = [part.strip() for part in key.split(".")]
     if not (equals or given) or not all(path):
-        raise InvalidScenario("setting", setting, "key.name=value, such as network.nodes=40")
+        sentence = "Write a setting as key=value, such as network.nodes=40."
+        raise InvalidScenario("setting", setting, "key.name=value, such as network.nodes=40", sentence=sentence)
     for part in path[:-1]:
         table = table.setdefault(part, {})
         if not isinstance(table, dict):
@@ -303,13 +305,21 @@ def _check_tables(reader: TomlReader, scenario: Scenario, rules_version: int) ->
         if scenario.access.kind == "hybrid":
             get_public_scenario(scenario, rules_version)
         elif scenario.public:
-            raise InvalidScenario("public", ", ".join(scenario.public), "nothing, unless access.kind is hybrid")
+            sentence = "The table [public] can only be used if access.kind is hybrid."
+            raise InvalidScenario(
+                "public", ", ".join(scenario.public), "nothing, unless access.kind is hybrid", sentence=sentence
+            )
     return parameters
 
 
 def _check_node(key: str, node: int, scenario: Scenario) -> None:
     if not 0 <= node < scenario.network.nodes:
-        raise InvalidScenario(key, node, f"0 to {scenario.network.nodes - 1}")
+        raise InvalidScenario(
+            key,
+            node,
+            f"0 to {scenario.network.nodes - 1}",
+            sentence=describe_unknown_node(node, scenario.network.nodes),
+        )
 
 
 def _check_fault(command: Command, scenario: Scenario) -> None:

@@ -1,7 +1,7 @@
 """Converting plain tables to typed values, with every mistake that they have.
 
 msgspec converts a valid table, but stops at the first mistake of any other. ``Conversion`` walks such a table along
-msgspec's description of the type, so that users read ``network.nodes: 'four' is not allowed; allowed: a whole number``
+msgspec's description of the type, so that users read ``network.nodes must be a whole number, not 'four'``
 for each key. On the way, it accepts the forms that can mean only one thing: a number with or without quotes, a choice
 in capitals, and one text for a list of texts. chain/toml_reader.py adds files and lines.
 """
@@ -18,10 +18,10 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec import inspect as types
 
-from chain.errors import InvalidInput, InvalidScenario, Mistake, format_value
+from chain.errors import InvalidInput, InvalidScenario, KeyMistake, Mistake, format_value
 from chain.units import Span, parse_span
+from chain.wording import MAX_LISTED, SPANS, offer_choices, phrase_allowed, quote_value, state_requirement
 
-SPANS = 'a span of time in quotes, such as "250ms", "30m", "1h30m", "7d"'
 MISSING = "(missing)"
 MAX_PARTS = 20
 MAX_KEY_LETTERS: Final = 200
@@ -135,7 +135,18 @@ def _describe_given(value: object, spelling: str | None, info: types.Type) -> st
             return f"a text with {len(spelling)} letters"
         case types.VarTupleType() | types.TupleType() | types.DictType() | types.StructType() if isinstance(value, str):
             return f"the text '{format_value(value)}'"
-    return f"'{format_value(spelling)}'"
+    return quote_value(spelling)
+
+
+def _explain_command(value: object, given: str, commands: list[str]) -> str:
+    """Say what is wrong with an event's command. There are too many commands to list them."""
+    manual = "The manual lists all commands under Scenario files and Faults."
+    if value is MISSING or value == UNPARSED:
+        problem = "is missing" if value is MISSING else "must be in quotes"
+        return f'{problem}. Write a line such as command = "partition". {manual}'
+    if value in ("fork", "split"):
+        return f"can't be {given}. To split the network, use 'partition'. {manual}"
+    return f"can't be {given or 'empty'}. {offer_choices(value, commands)} {manual}"
 
 
 # Types -----------------------------------------------------------------------------------------------------------
@@ -228,7 +239,7 @@ def spell(value: object) -> str | None:
 # Converting ------------------------------------------------------------------------------------------------------
 
 
-class UnknownKey(Mistake):
+class UnknownKey(KeyMistake):
     """A key that its table doesn't have. Its value is the key's last part."""
 
     __slots__ = ()
@@ -271,7 +282,10 @@ class Incomplete:
 class Conversion:
     """Converts values, and gives each mistake to ``report``. ``spell`` says how the value at a key was written."""
 
-    def __init__(self, report: Callable[[Mistake], None], spell: Callable[[str, object], str | None]) -> None:
+    def __init__(
+        self, report: Callable[[Mistake], None], spell: Callable[[str, object], str | None], *, is_in_file: bool = False
+    ) -> None:
+        self._is_in_file = is_in_file
         self._report = report
         self._spell = spell
         self.obvious_forms: dict[str, tuple[object, object]] = {}
@@ -320,12 +334,33 @@ class Conversion:
         if isinstance(inner, types.VarTupleType) and isinstance(inner.item_type, types.StructType):
             header = re.sub(r"\[\d+\]", "", key)
             allowed += f". Begin each with a line [[{header}]]"
-        if value is MISSING:
-            reason = f"this key is missing; allowed: {allowed}"
-        else:
-            reason = f"{_describe_given(value, self._spell(key, value), info)} is not allowed; allowed: {allowed}"
-        self._report(Mistake(key, reason, value, allowed))
+        self._report(KeyMistake(key, self._explain(value, info, key), value, allowed))
         return FAULTY
+
+    def _explain(self, value: object, info: types.Type, key: str) -> str:
+        """Return what is wrong with a value, as the rest of a sentence that begins with its key."""
+        inner = _unwrap(info)
+        allowed = describe(info)
+        name = key.rpartition(".")[2]
+        given = _describe_given(value, self._spell(key, value), info)
+        is_tables = isinstance(inner, types.VarTupleType) and isinstance(inner.item_type, types.StructType)
+        if is_tables and self._is_in_file and not isinstance(value, list | tuple):
+            header = re.sub(r"\[\d+\]", "", key)
+            problem = "is missing" if value is MISSING else "must be a list of tables"
+            return f"{problem}. Write [[{header}]], with double brackets, before each entry."
+        if name == "command" and len(commands := _get_names(inner)) > MAX_LISTED:
+            return _explain_command(value, given, commands)
+        if value == UNPARSED and allowed == SPANS:
+            return f'must be a time with units, in quotes, as in {name} = "15s".'
+        if value is MISSING and allowed == SPANS and self._is_in_file:
+            return f'is missing. Add a line such as {name} = "3m".'
+        phrase = phrase_allowed(allowed, is_in_file=self._is_in_file)
+        if value is MISSING:
+            return f"is missing. Set it to {phrase}"
+        if value == UNPARSED:
+            is_choice = isinstance(inner, types.LiteralType)
+            return f"must be {phrase}, in quotes" if is_choice else f"must be {phrase}"
+        return state_requirement(value, allowed, given, is_in_file=self._is_in_file)
 
     def _convert_list(self, values: list[Any] | tuple[Any, ...], infos: list[types.Type], key: str) -> Any:
         items = tuple(self.convert(value, infos[index], join_key(key, index)) for index, value in enumerate(values))
@@ -378,7 +413,7 @@ class Conversion:
                 word = str(name).lower()
                 meant.update(difflib.get_close_matches(word, names, 1))
                 allowed = ", ".join(names) or "no other keys"
-                reason = f"there is no such key{suggest(word, names)}; allowed: {allowed}"
+                reason = f"is not a known key. {offer_choices(name, names) if names else 'Remove it.'}"
                 self._report(UnknownKey(join_key(key, name), reason, name, allowed))
         return meant
 

@@ -25,7 +25,7 @@ from typing import TYPE_CHECKING, Any, Final, Self, TypeVar
 import msgspec
 from msgspec.inspect import type_info
 
-from chain.errors import ChainroomError, InvalidInput, Mistake, format_value
+from chain.errors import ChainroomError, InvalidInput, KeyMistake, Mistake, format_value
 from chain.schema import (
     FAULTY,
     UNPARSED,
@@ -56,7 +56,7 @@ class _TooManyMistakes(Exception):
 class TomlReader:
     """Collects the mistakes of a text, and raises them as an ``error_type``. Without a name, it shows no lines.
 
-    ``name_key`` says how messages write a key.
+    ``name_key`` says how messages write a key. ``shown_name`` replaces ``file_name`` in them, but not in ``thing``.
     """
 
     def __init__(
@@ -66,7 +66,9 @@ class TomlReader:
         file_name: str = "",
         *,
         name_key: Callable[[str], str] = str,
+        shown_name: str = "",
     ) -> None:
+        self._shown_name = shown_name or file_name
         self._name_key = name_key
         self._error_type = error_type
         self._text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
@@ -75,11 +77,11 @@ class TomlReader:
         """Each with its line, or with 0 if that is the line of its key."""
         self._unparsed: dict[str, Statement] = {}
         """The assignments with a mistake of syntax, by key."""
-        self._allowed: dict[str, str] = {}
+        self._requirements: dict[str, Mistake] = {}
         """What their keys allow."""
         self._first: Culprit | None = None
         """The mistake that gives the error its attributes."""
-        self._conversion = Conversion(self.add, self._spell)
+        self._conversion = Conversion(self.add, self._spell, is_in_file=bool(file_name))
 
     def __enter__(self) -> Self:
         return self
@@ -117,7 +119,7 @@ class TomlReader:
         """Note a mistake. Its line is by default that of its key."""
         self._first = self._first or to_culprit(mistake)
         if mistake.key in self._unparsed and mistake.value == UNPARSED:
-            self._allowed[mistake.key] = mistake.allowed
+            self._requirements[mistake.key] = mistake
         else:
             self._mistakes.append((line, mistake))
         self._limit_work()
@@ -141,7 +143,10 @@ class TomlReader:
         except ChainroomError as error:
             for mistake in error.list_mistakes():
                 is_same_key = not mistake.key or f".{key}".endswith(f".{mistake.key}")
-                self.add(mistake._replace(key=key, reason=mistake.reason if is_same_key else str(mistake)))
+                if is_same_key:
+                    self.add(mistake._replace(key=key))
+                else:
+                    self.add(Mistake(key, mistake.describe(), mistake.value, mistake.allowed))
 
     @contextmanager
     def within(self, key: str = "") -> Iterator[None]:
@@ -208,7 +213,7 @@ class TomlReader:
             if statement.is_header:
                 assigned.clear()
             if statement.written_key in assigned:
-                self.add(Mistake(statement.key, "this key is there twice. Remove one"), statement.line)
+                self.add(KeyMistake(statement.key, "is set twice. Remove one of the lines"), statement.line)
                 replacement = ""
             elif _find_syntax_error(statement.text):
                 replacement = self._replace_unparsed(statement)
@@ -224,15 +229,15 @@ class TomlReader:
             return read_toml("\n".join(lines))
         except ValueError as error:
             reason, line = _split_error(error)
-            advice = "Each table and key may be there only once, and the tables of a list need [[double brackets]]"
-            self.add(Mistake("", f"this can't be read ({reason}). {advice}"), line or 1)
+            advice = "Each table and key may appear only once, and the tables of a list need [[double brackets]]"
+            self.add(Mistake("", f"This line can't be read ({reason}). {advice}"), line or 1)
             raise AlreadyReported from None
 
     def _replace_unparsed(self, statement: "Statement") -> str:
         """Note a statement that can't be parsed. Return one that can, or nothing if not even its key is clear."""
         replacement = f"{statement.written_key} = {UNPARSED}"
         if _find_syntax_error(replacement):
-            self.add(Mistake("", _explain_syntax(statement, "")), statement.line)
+            self.add(Mistake("", f"This line {_explain_syntax(statement)}"), statement.line)
             return ""
         self._unparsed[statement.key] = statement
         self._limit_work()
@@ -243,8 +248,9 @@ class TomlReader:
     def _build_error(self, *, is_complete: bool) -> ChainroomError:
         located = [(line or self._find_line(mistake.key), mistake) for line, mistake in self._mistakes]
         for key, statement in self._unparsed.items():
-            allowed = self._allowed.get(key, "")
-            located.append((statement.line, Mistake(key, _explain_syntax(statement, allowed), "", allowed)))
+            required = self._requirements.get(key, Mistake(key, ""))
+            reason = _explain_syntax(statement, required.reason)
+            located.append((statement.line, KeyMistake(key, reason, "", required.allowed)))
         located.sort(key=lambda entry: entry[0])
         texts = [*dict.fromkeys(self._format(line, mistake) for line, mistake in located)]
         shown = texts[:MAX_SHOWN_MISTAKES]
@@ -264,8 +270,8 @@ class TomlReader:
         return culprit
 
     def _format(self, line: int, mistake: Mistake) -> str:
-        named = mistake._replace(key=self._name_key(mistake.key))
-        text = f"{self._file_name}, line {line}: {named}" if self._file_name else str(named)
+        named = mistake._replace(key=self._name_key(mistake.key)).describe(is_in_file=bool(self._file_name))
+        text = f"{self._shown_name}, line {line}: {named}" if self._file_name else named
         return " ".join(text.splitlines())
 
 
@@ -291,9 +297,10 @@ def _find_syntax_error(text: str) -> str:
     return ""
 
 
-def _explain_syntax(statement: "Statement", allowed: str) -> str:
+def _explain_syntax(statement: "Statement", requirement: str = "") -> str:
     """Say how to correct a statement. It isn't quoted: the file may hold passwords, and be given by mistake."""
-    advice = statement.find_advice()
-    if not advice and allowed:
-        return f"this can't be read; allowed: {allowed}"
-    return f"this can't be read. {advice}" if advice else f"this can't be read ({_find_syntax_error(statement.text)})"
+    if any(token.kind == "typographic" for token in statement.tokens) and statement.key:
+        return 'has curly quotes. Use straight quotes, "like this"'
+    if advice := statement.find_advice():
+        return f"can't be read. {advice}"
+    return requirement or f"can't be read ({_find_syntax_error(statement.text)})"

@@ -74,7 +74,7 @@ class Statement:
             return "It has a special space, as word processors write them. Type its spaces again"
         if not self.key:
             return "Write key = value, or a header such as [name] or [[name]]. Begin a comment with #"
-        if any(token.kind in ("typographic", "unclosed") for token in self.tokens):
+        if any(token.kind == "unclosed" for token in self.tokens):
             return 'Put each text between straight quotes on one line, "like this"'
         if any(_WRONG_ESCAPE.search(text.replace("\\\\", "")) for text in texts if text[0] == '"'):
             return "Write each backslash twice"

@@ -8,6 +8,7 @@ from operator import index
 from typing import Final, NewType, SupportsIndex
 
 from chain.errors import InvalidInput
+from chain.wording import TYPED_SPANS
 
 TimeUs = NewType("TimeUs", int)
 """A point in virtual time, in microseconds since the start of the run."""
@@ -52,13 +53,13 @@ def parse_span(text: str | SupportsIndex) -> TimeUs:
         unit = rest[:letters]
         rest = rest[letters:].lstrip()
         if unit not in _SPAN_UNITS or not number.replace(".", "", 1).isdecimal() or len(number) > 18:
-            raise InvalidInput("span", text, "numbers with a unit, such as 250ms, 30m, 1h30m, 7d")
+            raise InvalidInput("span", text, TYPED_SPANS)
         whole, _, fraction = number.partition(".")
         scale = _SPAN_UNITS[unit]
         total_us += int(whole or "0") * scale + (int(fraction) * scale // 10 ** len(fraction) if fraction else 0)
         seen = True
     if not seen or total_us >= NEVER:
-        raise InvalidInput("span", text, "numbers with a unit, such as 250ms, 30m, 1h30m, 7d")
+        raise InvalidInput("span", text, TYPED_SPANS)
     return TimeUs(total_us)
 
 

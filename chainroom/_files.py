@@ -28,7 +28,7 @@ def save_run(run: Simulation, path: str | PathLike[str]) -> Path:
         try:
             read_save_file(target)
         except DamagedFile:
-            raise ExistingFile("exists and is not a save; it was not overwritten", target) from None
+            raise ExistingFile("already exists and is not a save; it was not overwritten", target) from None
     write_file(target, encode_save(record(run)), Request.SAVE)
     return target
 

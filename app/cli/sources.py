@@ -9,7 +9,6 @@ import os
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from difflib import get_close_matches
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -129,9 +128,9 @@ def find_scenario(source: str) -> Path:
     name = source.removesuffix(SCENARIO_SUFFIX)
     if name in names:
         return get_shipped_scenarios() / f"{name}{SCENARIO_SUFFIX}"
-    near = get_close_matches(name, names, n=2) or names
-    advice = f"Try {', '.join(near)}, or the path of a .toml file."
-    raise UnknownName(source, f"There is no scenario '{source}'", advice)
+    advice = f"Run '{name_program()} scenario list' to see the scenarios, or give the path of a .toml file."
+    fact = f"There is no scenario '{source}'" if name == source else f"Can't find the file {source}"
+    raise UnknownName(source, fact, advice)
 
 
 def read_scenario(source: str, settings: Sequence[str] = (), *, is_final: bool = True) -> Scenario:
@@ -263,7 +262,7 @@ def is_scenario(source: str) -> bool:
         return is_known
     if os.path.isfile(source):
         return holds_scenario(Path(source))
-    advice = f"'{name_program()} scenario list' and 'saves list' list them"
+    advice = f"Run '{name_program()} scenario list' or '{name_program()} saves list' to see the names"
     raise UnknownName(source, f"There is no scenario or saved run '{source}'", advice)
 
 

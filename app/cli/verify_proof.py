@@ -33,8 +33,12 @@ def verify_proof(file: Path, block: str | None, as_json: bool) -> None:
     document = _read(file)
     if document["kind"] == ANCHOR_KIND:
         if trusted_block is not None:
+            sentence = "This option is only for proofs of transactions and balances. An anchor names its own blocks."
             raise InvalidInput(
-                "--block", block, "used only for proofs of transactions and balances; an anchor names its own blocks"
+                "--block",
+                block,
+                "used only for proofs of transactions and balances; an anchor names its own blocks",
+                sentence=sentence,
             )
         verdict = verify_anchor(document)
         proven = "The private block was written down on the public chain."
@@ -82,4 +86,4 @@ def _read(file: Path) -> dict[str, Any]:
         document = json.loads(read_text(file, LIMIT_BYTES))
         if isinstance(document, dict) and document.get("kind") in KINDS:
             return document
-    raise DamagedFile("this file is not a proof. The interface exports proofs of transactions and balances", file)
+    raise DamagedFile("is not a proof. The interface exports proofs of transactions and balances", file)

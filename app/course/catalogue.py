@@ -29,7 +29,7 @@ from app.course.lesson import Lesson
 from app.course.runs import get_revision, parse_scenario_name
 from app.course.syllabus import ReusedStep, Unit, list_exams, list_tasks, read_units
 from app.course.validation import InvalidLesson, parse_lesson
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.rules_version import RULES_VERSION
 from chain.simulation.simulation import Simulation
 from chain.toml_reader import TomlReader
@@ -157,7 +157,7 @@ def _read_in_order(read: Callable[[Path], Listed], on_problem: Notice) -> list[L
         try:
             lessons.append(read(path))
         except ChainroomError as error:
-            reason = error.describe() if isinstance(error, StorageError) else str(error)
+            reason = error.describe() if isinstance(error, StorageError) else describe_error(error)
             on_problem(f"A lesson can't be read. {reason.splitlines()[0]}")  # "lesson check" has all mistakes
     return sorted(lessons, key=_get_position)
 
@@ -277,8 +277,8 @@ def find_listed_lesson(name: str, *, is_checked: bool = False) -> Lesson:
     files = find_names()
     listed = find_name(files, name, SUFFIX)
     if listed is None:
-        advice = f"Choose one of {', '.join(find_lessons())}"
-        raise UnknownName(name, f"{name}: there is no lesson with this name", advice)
+        advice = "Run 'chainroom lesson list' to see the lessons"
+        raise UnknownName(name, f"There is no lesson called '{name}'", advice)
     return read_lesson(files[listed], is_checked=is_checked)
 
 

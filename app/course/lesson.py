@@ -451,7 +451,10 @@ def roll_lesson(lesson: Lesson, seed: int, rules_version: int = RULES_VERSION) -
     try:
         return msgspec.json.decode(fill(text, seed, rules_version), type=Lesson)
     except msgspec.ValidationError as error:
-        raise InvalidInput("dice", f"those of seed {seed}", f"only such as fit the texts ({error})") from None
+        sentence = f"The dice of seed {seed} don't fit the texts ({error})."
+        raise InvalidInput(
+            "dice", f"those of seed {seed}", f"only such as fit the texts ({error})", sentence=sentence
+        ) from None
 
 
 def adapt_lesson(lesson: Lesson, seed: int, rules_version: int, reader: Reader) -> Lesson:

@@ -38,10 +38,14 @@ def list_names(name: str, die: Die) -> list[str]:
     faces = die if isinstance(die, tuple) else (die,)
     hands = _list_hands(name)
     if len({*hands}) < len(hands):
-        raise InvalidInput("names", name, "each name once")
+        sentence = "Each name may appear only once."
+        raise InvalidInput("names", name, "each name once", sentence=sentence)
     first, *others = (sorted(key for hand in hands for key in _name_values(name, hand, face)) for face in faces)
     if any(other != first for other in others):
-        raise InvalidInput(name, "rows that differ", f"the same keys in each row: {', '.join(first)}")
+        sentence = f"Each row must have the same keys: {', '.join(first)}."
+        raise InvalidInput(
+            name, "rows that differ", f"the same keys in each row: {', '.join(first)}", sentence=sentence
+        )
     return first
 
 
@@ -62,7 +66,8 @@ def roll_die(name: str, die: Die, seed: int, earlier: Mapping[str, str]) -> dict
         values = _name_values(name, hand, faces[index])
         shown |= {key: substitute(str(value), earlier) for key, value in values.items()}
     if any(len(text) > MAX_LETTERS for text in shown.values()):
-        raise InvalidInput(name, "a longer text", f"up to {MAX_LETTERS} characters")
+        sentence = f"The text can have at most {MAX_LETTERS} characters."
+        raise InvalidInput(name, "a longer text", f"up to {MAX_LETTERS} characters", sentence=sentence)
     return shown
 
 

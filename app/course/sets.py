@@ -22,7 +22,7 @@ from app.course.records import compute_independence, has_missed
 from app.course.runs import is_sealed
 from app.course.students import is_same_student, read_student
 from app.course.syllabus import Exam, list_exams, list_tasks, read_short_path, read_units
-from chain.errors import ChainroomError, InvalidInput
+from chain.errors import ChainroomError, InvalidInput, format_value
 
 MAX_NAMES: Final = 100
 FIRST_REVISION: Final = 1
@@ -100,7 +100,10 @@ def build_set(
         names.append(name if name in groups else members[0].name)
         for lesson in members:
             if lessons.setdefault(lesson.name, lesson).fingerprint != lesson.fingerprint:
-                raise InvalidInput("lesson", lesson.name, "only one lesson of each name, so rename its file")
+                sentence = f"Two lessons are called '{format_value(lesson.name)}'. Rename one of the files."
+                raise InvalidInput(
+                    "lesson", lesson.name, "only one lesson of each name, so rename its file", sentence=sentence
+                )
     return LessonSet(tuple(names), tuple(lessons.values()), revision)
 
 

@@ -15,7 +15,7 @@ from app.course.runs import build_start, perform
 from app.run.bookmarks import Bookmarks
 from app.run.lesson_records import REPLY, LessonRecord
 from app.run.session import Session
-from chain.errors import ChainroomError, CommandRefused
+from chain.errors import ChainroomError, CommandRefused, describe_error
 from chain.replay import Bookmark
 from chain.simulation.simulation import Simulation
 from chain.snapshot import Report, ignore_progress
@@ -164,7 +164,7 @@ def try_lesson(stages: Stages) -> Trial:
         except FaultyLesson as fault:
             raise FaultyLesson(f"the wrong solution “{wrong.name}” {fault}") from None
         except ChainroomError as error:
-            raise FaultyLesson(f"the wrong solution “{wrong.name}” cannot be played: {error}") from None
+            raise FaultyLesson(f"the wrong solution “{wrong.name}” cannot be played: {describe_error(error)}") from None
         setbacks.append((wrong, setback))
     return Trial(progress.reached, setbacks[1:], met)
 
@@ -255,7 +255,7 @@ def _survey_step(lesson: Lesson, solved: LessonRun, limit: int) -> Survey:
     except (FaultyLesson, NoRoute) as fault:
         raise FaultyLesson(str(fault)) from None
     except ChainroomError as error:
-        raise FaultyLesson(f"the figure of step {number} cannot be played: {error}") from None
+        raise FaultyLesson(f"the figure of step {number} cannot be played: {describe_error(error)}") from None
     return Survey(number, outcomes, is_whole and played == commitments)
 
 

@@ -83,4 +83,7 @@ def find_seats(ids: Sequence[str], joined: Collection[Pair], *, is_wide: bool) -
             neighbours = {frozenset(order[int(seat)] for seat in pair) for pair in seating.pairs.split()}
             if neighbours.issuperset(joined):
                 return tuple(tuple(order[int(seat)] for seat in row) for row in seating.rows.split())
-    raise InvalidInput("arrows", "between all four parties", "such as leave at least one pair without an arrow")
+    sentence = "At least one pair of parties must have no arrow between them."
+    raise InvalidInput(
+        "arrows", "between all four parties", "such as leave at least one pair without an arrow", sentence=sentence
+    )

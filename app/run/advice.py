@@ -8,7 +8,14 @@ from typing import Final
 from app.base.commands import name_entry, name_key, name_keys
 from app.base.storage.errors import DamagedFile, NewerFile, StorageError
 from app.base.text import clean
-from chain.errors import ChainroomError, InvalidAddress, InvalidInput, RuleBroken
+from chain.errors import (
+    ChainroomError,
+    KeyMistake,
+    RuleBroken,
+    WrongValue,
+    describe_error,
+)
+from chain.wording import state_requirement
 
 ADVICE: Final[Mapping[str, str]] = MappingProxyType(
     {
@@ -51,20 +58,26 @@ def get_advice(rule: str) -> str:
     return f"{checked}What to do: {advice}." if advice else ""
 
 
+def describe_barred(account_label: str) -> str:
+    """Explain the rule access/send. Its own message, which is recorded, lists addresses."""
+    return f"{account_label} doesn't have permission to send on this private network."
+
+
 def explain_mistake(error: ChainroomError, limit: int = 120) -> str:
     """Return an error as text, without file paths and with at most ``limit`` cells of the user's input."""
     first = error.list_mistakes()[0]
-    if isinstance(error, InvalidAddress) and error.thing == "checksum":
-        return f"this address has a typo; {error.hint or 'its checksum does not match'}"
-    if isinstance(error, InvalidAddress) and first.key == "shortened address":
-        return "this address is shortened, and others may have the same ends; copy the whole one"
-    if isinstance(error, InvalidAddress) and error.thing == "address length":
-        return f"this address has {error.value} characters; a complete one has {error.allowed}"
-    if isinstance(error, InvalidInput) and str(error) == str(first):  # it has no words of its own
-        typed = clean(str(first.value), limit)
-        return f"{first.key} '{typed}': it must be {first.allowed}" if typed else f"{first.key}: {first.allowed}"
+    if isinstance(first, WrongValue) and isinstance(first.value, str) and str(error) == str(first):
+        return first._replace(value=clean(first.value, limit)).describe()
     if isinstance(error, RuleBroken):
         return error.message
     if isinstance(error, StorageError) and Path(error.where).suffix == ".json":
-        return error.describe() if isinstance(error, DamagedFile | NewerFile) else error.reason
-    return str(error)
+        return error.describe() if isinstance(error, DamagedFile | NewerFile) or error.is_about_file else error.reason
+    return describe_error(error)
+
+
+def explain_beside_field(error: ChainroomError) -> str:
+    """Return an error for a place where the field's name and its input are already in view."""
+    first = error.list_mistakes()[0]
+    if isinstance(first, WrongValue | KeyMistake) and first.allowed:
+        return f"It {state_requirement(first.value, first.allowed, '')}"
+    return explain_mistake(error)

@@ -20,7 +20,7 @@ from app.base.storage.paths import get_shipped_scenarios
 from app.run.snapshots.run_cache import iter_cached
 from chain.consensus.protocol_file import find_file_name
 from chain.encoding import build_reader, encode
-from chain.errors import ChainroomError, InvalidInput, InvalidProtocol, InvalidReplay
+from chain.errors import ChainroomError, InvalidInput, InvalidProtocol, InvalidReplay, describe_error
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION, merge_tables
 from chain.scenario import Scenario, build, convert_scenario, to_table
 from chain.schema import read_toml
@@ -139,7 +139,8 @@ def write_line(simulation: Simulation, at_us: TimeUs, *, is_story: bool = False)
     longest = LONGEST_WITH_SOURCES if has_sources or simulation.scenario.kind == "lesson" else LONGEST
     if len(line) > longest or len(data) > MAX_BYTES:
         allowed = "short enough for a line; ctrl+s saves it as a file"
-        raise InvalidInput("moment", "a run with too many commands", allowed)
+        sentence = "This run is too long to be shared as a line. Press ctrl+s to save it as a file."
+        raise InvalidInput("moment", "a run with too many commands", allowed, sentence=sentence)
     return line
 
 
@@ -203,7 +204,7 @@ def _explaining_errors() -> Iterator[None]:
     except (InvalidReplay, InvalidProtocol):
         raise
     except ChainroomError as error:
-        raise InvalidReplay(f"this line is invalid: {error}") from None
+        raise InvalidReplay(f"this line is invalid: {describe_error(error)}") from None
     except (ValueError, zlib.error, RecursionError):
         raise InvalidReplay("this line is damaged: copy all of it again") from None
 

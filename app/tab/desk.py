@@ -12,7 +12,7 @@ from app.base.storage.paths import get_site
 from app.tab.bridge import send, send_file
 from app.tab.loop import PAUSE_S, TURN_S
 from app.web.desk import Choices, Desk
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 
 
 class DeskHost:
@@ -33,7 +33,7 @@ class DeskHost:
         try:
             send("deskLesson", {"name": self._desk.add_lesson(name, content.to_bytes()), "problem": ""})
         except ChainroomError as error:
-            send("deskLesson", {"name": "", "problem": str(error)})
+            send("deskLesson", {"name": "", "problem": describe_error(error)})
         self.report()
 
     def set_list(self, name: str, content: Any) -> None:
@@ -59,7 +59,7 @@ class DeskHost:
         try:
             send_file(*self._desk.build_file(kind))
         except ChainroomError as error:
-            send("notice", to_sentence(str(error)))
+            send("notice", to_sentence(describe_error(error)))
 
     def clear(self) -> None:
         """Forget everything."""

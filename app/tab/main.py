@@ -34,7 +34,7 @@ from app.tab.start import import_terminal
 from app.web.history import is_overtaken, read_visits
 from app.web.hosted import HostedSet
 from app.web.web_set import describe_list, retake_exam
-from chain.errors import ChainroomError, TooMuchWork
+from chain.errors import ChainroomError, TooMuchWork, describe_error
 from chain.wallet.secret import Secret
 
 if TYPE_CHECKING:
@@ -119,7 +119,7 @@ def open_set(ticket: int, target: str, hosted_state: str | None = None) -> None:
             )
             send("page", {"ticket": ticket, "view": view})
         except ChainroomError as error:
-            send("page", {"ticket": ticket, "problem": to_sentence(str(error))})
+            send("page", {"ticket": ticket, "problem": to_sentence(describe_error(error))})
 
     _switch(run)
 
@@ -129,7 +129,7 @@ def retake(target: str) -> None:
     try:
         retake_exam(target, open_saves())
     except ChainroomError as error:
-        send("notice", f"The exam cannot be begun again: {error}")
+        send("notice", f"The exam cannot be begun again: {describe_error(error)}")
     send("changed", False)
 
 
@@ -194,7 +194,7 @@ def open_class() -> None:
 
         visit.server = TabServer()
     except ChainroomError as error:
-        send("error", to_sentence(str(error)))
+        send("error", to_sentence(describe_error(error)))
     except Exception as error:
         send("error", f"This is a bug ({type(error).__name__}).")
         raise
@@ -328,7 +328,7 @@ def hand_in(set_target: str) -> None:
         else:
             return
     except ChainroomError as error:
-        send("notice", f"Your homework cannot be saved: {error}")
+        send("notice", f"Your homework cannot be saved: {describe_error(error)}")
     else:
         send_file(name, content)
         send("notice", f"Now give your teacher the file “{name}” from your downloads.")

@@ -33,7 +33,7 @@ from app.run.saves.transfer import separate_last
 from app.views.wallet import labels
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook
 from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.wallet.address import encode_address
 
 POSITION_FILE: Final = "place"
@@ -138,7 +138,7 @@ class Merge:
             try:
                 self._add_file(original if original in _WALLETS else name, content, files.get(name + _BACKUP))
             except (ChainroomError, OSError, ValueError) as error:
-                self._refused.append(f"{name} ({error})")
+                self._refused.append(f"{name} ({describe_error(error)})")
 
     def make_way_for_run(self, content: bytes) -> None:
         """Give the last run a name of its own, unless it is the one that is coming."""

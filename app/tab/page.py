@@ -19,7 +19,7 @@ from app.web.page_run import PageRun, Values
 from app.web.sandbox import Sandbox
 from app.web.scene import build_geography
 from app.web.web_lesson import WebLesson
-from chain.errors import ChainroomError, TooMuchWork
+from chain.errors import ChainroomError, TooMuchWork, describe_error
 
 BUSY_PAUSE_S: Final = 0.03
 """Time between ticks while the run needs most of the time that a tick gives it."""
@@ -74,7 +74,7 @@ class PageHost:
         except TooMuchWork:
             self._send(question=SLOW_LESSON)
         except ChainroomError as error:
-            self._send(problem=to_sentence(str(error)))
+            self._send(problem=to_sentence(describe_error(error)))
         except Exception as error:
             self._send(problem=f"This is a bug ({type(error).__name__}).")
             raise
@@ -135,7 +135,7 @@ class PageHost:
             if self.run is not None:
                 self.run.save()
         except ChainroomError as error:
-            send("notice", f"Your progress is not saved: {error}")
+            send("notice", f"Your progress is not saved: {describe_error(error)}")
 
 
 def _choose_pause(session: Session, tick_s: float) -> float:

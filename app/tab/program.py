@@ -34,7 +34,7 @@ from app.terminal.timeline.bookmarks import name_open_page
 from app.terminal.views.wallet.wallet import WalletView
 from app.timeline.captions import number_slide
 from app.timeline.slides import find_slide
-from chain.errors import ChainroomError, TooMuchWork
+from chain.errors import ChainroomError, TooMuchWork, describe_error
 from chain.ledger.actions import Transfer
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.world import World
@@ -121,7 +121,7 @@ def prepare_program(opening: Opening) -> Job[ProgramStart]:
         except TooMuchWork:
             raise
         except ChainroomError as error:
-            problem = f"The link cannot be opened: {clean(str(error), 300)}"
+            problem = f"The link cannot be opened: {clean(describe_error(error), 300)}"
             view = ""
             app = TabApp(saves=lambda: saves)
     if is_continued and opening.is_resumed:
@@ -236,7 +236,7 @@ def send_link(app: ChainroomApp) -> None:
     try:
         url = f"{get_site()}#{write_line(session.simulation, session.cursor_us)}&view={view}"
     except ChainroomError as error:
-        send("notice", f"This moment has no link: {error}")
+        send("notice", f"This moment has no link: {describe_error(error)}")
         return
     code = segno.make(url, micro=False).svg_data_uri(border=2, light="white") if len(url) <= MAX_QR_LETTERS else ""
     title = _describe_payment(app.world, view, "I") or f"A moment of a blockchain: {session.simulation.scenario.title}"

@@ -2,7 +2,7 @@
 
 from app.base.storage.paths import get_home
 from app.terminal.wallet_dialogs.program import WalletProgram
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 
 
 class DuePayments:
@@ -35,7 +35,7 @@ class DuePayments:
         except NotSent as error:
             app.show_notice(str(error), "error")
         except ChainroomError as error:
-            problem = str(error)
+            problem = describe_error(error)
             if problem != self._problem:  # report a delay once, not in every frame
                 app.show_notice(problem, "warning")
         self._problem = problem

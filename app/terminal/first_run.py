@@ -13,7 +13,7 @@ from app.base.commands import get_command, name_key
 from app.terminal.main_screen import MainScreen
 from app.terminal.shell.program import Program
 from app.terminal.shell.waiting import Cancelled
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 
 if TYPE_CHECKING:
     from app.base.storage.saves import SaveDocument
@@ -71,7 +71,7 @@ class FirstRun:
             except Cancelled:
                 show_notice(keep_last(saves))
             except ChainroomError as error:
-                show_notice(f"The last run could not be continued: {error}", "warning")
+                show_notice(f"The last run could not be continued: {describe_error(error)}", "warning")
             else:
                 if session is not None:
                     self.is_continued = True

@@ -35,7 +35,7 @@ from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.workers import start_worker
 from app.timeline.left_recording import PRESENT_KEY, LeftRecording, find_left_recording
 from app.timeline.slides import begin_slides
-from chain.errors import ChainroomError, TooMuchWork
+from chain.errors import ChainroomError, TooMuchWork, describe_error
 from chain.simulation.simulation import Simulation
 from chain.snapshot import Report
 from chain.units import TimeUs
@@ -271,7 +271,7 @@ class Switcher:
             if isinstance(error, TooMuchWork) and source.trust is not None:
                 self._ask_to_go_on(source, source.trust)
             else:
-                app.show_notice(f"{_name_run(source)} was not opened: {error}", "error")
+                app.show_notice(f"{_name_run(source)} was not opened: {describe_error(error)}", "error")
             return
         except Exception as error:  # such as a protocol that fails while it starts; the open run must not end with it
             why = OUT_OF_MEMORY if isinstance(error, MemoryError) else f"This is a bug ({type(error).__name__})."

@@ -49,7 +49,7 @@ from app.course.syllabus import list_exams
 from app.web.desk_answer import open_task
 from app.web.desk_results import describe_report
 from app.web.scorm import build_package
-from chain.errors import ChainroomError, InvalidInput, TooMuchWork
+from chain.errors import ChainroomError, InvalidInput, TooMuchWork, describe_error
 from chain.work import UNLIMITED, Job
 
 MAX_POINTS: Final = 10**6
@@ -324,4 +324,4 @@ def _noting(problems: dict[str, str], section: str) -> Iterator[None]:
     try:
         yield
     except ChainroomError as error:
-        problems[section] = str(error)
+        problems[section] = describe_error(error)

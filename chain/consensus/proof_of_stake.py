@@ -283,7 +283,8 @@ def build_constants(
     """
     positive = [amount for amount in stakes if amount]
     if not positive:
-        raise InvalidScenario("nodes.stake_coins", 0, "a stake for at least one node")
+        sentence = "At least one node needs a stake."
+        raise InvalidScenario("nodes.stake_coins", 0, "a stake for at least one node", sentence=sentence)
     activation = min(ACTIVATION_COINS * COIN, *positive)
     return replace(
         msgspec.convert(parameters, StakeConstants, from_attributes=True),  # their common fields

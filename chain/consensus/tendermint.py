@@ -415,7 +415,8 @@ def build(parameters: TendermintParameters, context: ProtocolContext) -> Setup[T
     """Return the rules and an agent for every node. Nodes with stake validate, with a power of one per coin."""
     staked = [NodeId(node) for node, stake in enumerate(context.stakes) if stake >= COIN]
     if not staked:
-        raise InvalidScenario("nodes.stake_coins", 0, "a stake of at least one coin for some node")
+        sentence = "At least one node needs a stake of one coin or more."
+        raise InvalidScenario("nodes.stake_coins", 0, "a stake of at least one coin for some node", sentence=sentence)
     nodes = [*staked, *(NodeId(node) for node, stake in enumerate(context.stakes) if stake < COIN)]
     keyring = build_keyring(context, nodes, [context.stakes[node] // COIN for node in nodes])
     book = build_book({context.accounts[node]: context.stakes[node] for node in staked}, context.sponsor)

@@ -271,7 +271,10 @@ def read_abi(entries: object, enums: Enums = NO_ENUMS) -> Abi:
     if not isinstance(entries, Sequence) or isinstance(entries, str):
         raise InvalidInput("ABI", entries, "a list of functions, events and errors")
     if len(entries) > MAX_ENTRIES:
-        raise InvalidInput("entries of the ABI", len(entries), f"at most {MAX_ENTRIES}: code has no room for more")
+        sentence = f"An ABI can have at most {MAX_ENTRIES} entries."
+        raise InvalidInput(
+            "entries of the ABI", len(entries), f"at most {MAX_ENTRIES}: code has no room for more", sentence=sentence
+        )
     functions = []
     events = []
     errors = []

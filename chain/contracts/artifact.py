@@ -282,7 +282,10 @@ def _read_contract(project: _Project, key: str, entry: Mapping[str, Any], source
     bytecode = _read_code("bytecode", created)
     runtime = _read_code("deployed bytecode", deployed)
     if not bytecode:
-        raise InvalidInput("bytecode", "none", "code to deploy: is this an interface or an abstract contract?")
+        sentence = "There is no bytecode to deploy. Is this an interface or an abstract contract?"
+        raise InvalidInput(
+            "bytecode", "none", "code to deploy: is this an interface or an abstract contract?", sentence=sentence
+        )
     own = SourceFile(find_path(key, entry), str(entry.get("source") or source))
     sources = read_sources(entry, own, project.files, bytecode=bytecode, runtime=runtime)
     vyper_map = entry.get("source_map_runtime") or dig(deployed, "sourceMap")

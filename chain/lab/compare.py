@@ -16,7 +16,7 @@ from typing import Any
 from chain.consensus import registry
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidProtocol, InvalidScenario
+from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidProtocol, InvalidScenario, describe_error
 from chain.lab.attack_cost import compute_majority_cost, compute_nakamoto_coefficient, describe_holdings, get_holdings
 from chain.lab.energy import MODELLED, get_network
 from chain.lab.fault_plan import FaultStep, apply_step, begins_fault
@@ -99,7 +99,9 @@ class Comparison:
         except InvalidProtocol:
             raise
         except ChainroomError as error:
-            raise InvalidScenario("consensus.protocol", self.protocol, f"a protocol that runs here ({error})") from None
+            raise InvalidScenario(
+                "consensus.protocol", self.protocol, f"a protocol that runs here ({describe_error(error)})"
+            ) from None
         return self.is_done
 
     def _run_slice(self, run: Simulation, max_events: int) -> bool:
@@ -141,9 +143,11 @@ def check_protocols(protocols: Sequence[str]) -> None:
         if protocol not in known:
             raise InvalidInput("protocol", protocol, f"one of {', '.join(known)}")
         if protocols.count(protocol) > 1:
-            raise InvalidInput("protocol", protocol, "each protocol once")
+            sentence = f"The protocol {protocol} is listed twice. List each protocol only once."
+            raise InvalidInput("protocol", protocol, "each protocol once", sentence=sentence)
     if not protocols:
-        raise InvalidInput("protocols", "none", f"one or more of {', '.join(known)}")
+        sentence = f"Choose at least one of these protocols: {', '.join(known)}."
+        raise InvalidInput("protocols", "none", f"one or more of {', '.join(known)}", sentence=sentence)
 
 
 def compute_score(simulation: Simulation) -> dict[str, Any]:

@@ -163,7 +163,8 @@ class Links:
             for node in nodes:
                 self._check_nodes([node])
                 if group[node]:
-                    raise InvalidInput("partition", node, "each node in one group only")
+                    sentence = f"Node {node} is in more than one group. Put each node in only one."
+                    raise InvalidInput("partition", node, "each node in one group only", sentence=sentence)
                 group[node] = index
         self._advance(now_us)
         self._group = group

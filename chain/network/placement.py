@@ -15,6 +15,7 @@ from chain.errors import InvalidInput
 from chain.network.parameters import NetworkParameters
 from chain.network.regions import CITIES, NAMES, REGIONS, SHARES
 from chain.network.topology import Mask, Topology, draw_by_quota
+from chain.wording import format_value, join_choices
 
 SLUGS: Final = {name.lower().replace(" ", "-"): region for region, name in NAMES.items()}
 """Regions by name: ``north-america``, ``europe`` …"""
@@ -66,7 +67,12 @@ def find_nodes(places: Sequence[Place], text: str) -> tuple[int, ...]:
     found = [_find(places, word) for word in re.findall(r"[^\s,]+", words)]
     if not found or None in found:
         names = ", ".join((*HALVES, *SLUGS))
-        raise InvalidInput("where", text, f"n00 to n{len(places) - 1:02d}, {names}; several with spaces between")
+        span = f"n00 to n{len(places) - 1:02d}"
+        sentence = (
+            f"There is no place called '{format_value(text)}'. Use a node ({span}), a region ({', '.join(SLUGS)}), "
+            f"{join_choices([*HALVES])}. Separate multiple values with spaces."
+        )
+        raise InvalidInput("where", text, f"{span}, {names}; several with spaces between", sentence=sentence)
     return tuple(sorted({node for nodes in found for node in nodes or ()}))
 
 

@@ -16,6 +16,7 @@ from chain.consensus.mining import HashingAgent
 from chain.errors import (
     ChainroomError,
     CommandRefused,
+    InputRefused,
     InvalidEncoding,
     InvalidInput,
     InvalidProtocol,
@@ -513,5 +514,5 @@ def _(command: c.PublishContract, world: World) -> None:
     try:
         read_artifact(command.artifact)
     except InvalidInput as error:
-        raise CommandRefused("command/contract", str(error)) from None
+        raise InputRefused("command/contract", error, str(error)) from None
     world.record_command(command)

@@ -7,7 +7,7 @@ closed by hand, so faults can overlap in any way. The end of a fault is also rec
 import msgspec
 import numpy as np
 
-from chain.errors import CommandRefused, InvalidInput
+from chain.errors import CommandRefused, InputRefused, InvalidInput
 from chain.network.peer_discovery import find_new_links
 from chain.network.topology import IntArray, label_parts
 from chain.schema import explain
@@ -67,7 +67,7 @@ def begin_fault(world: World, command: AnyFault) -> None:
         check_fault(command)
         target = command.find_target(world)
     except InvalidInput as error:
-        raise CommandRefused(rule, _describe_mistake(error, world.setup.rules_version)) from None
+        raise InputRefused(rule, error, _describe_mistake(error, world.setup.rules_version)) from None
     if refusal := command.find_refusal(world):
         raise CommandRefused(rule, refusal)
     world.record_command(command)

@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, format_value
 from chain.network.placement import find_links, find_nodes
 from chain.network.topology import IntArray, Mask
 from chain.simulation.world import World
@@ -25,7 +25,8 @@ def select_nodes(world: World, where: str) -> tuple[int, ...]:
     """Return the nodes at a location. Raises InvalidInput if there are none."""
     nodes = find_nodes(world.network.places, where)
     if not nodes:
-        raise InvalidInput("where", where, "one in which this network has nodes")
+        sentence = f"This network has no nodes in '{format_value(where)}'. Choose another place."
+        raise InvalidInput("where", where, "one in which this network has nodes", sentence=sentence)
     return nodes
 
 

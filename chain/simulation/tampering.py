@@ -60,7 +60,10 @@ class StoredCopy:
     def __init__(self, world: World, first: BlockRecord, branch: list[BlockRecord]) -> None:
         """Copy ``first`` and its descendants in ``branch``, lowest first. Raises InvalidInput for the genesis block."""
         if first.parent is None:
-            raise InvalidInput("block to edit", "genesis", "a block with a parent: genesis is agreed on beforehand")
+            sentence = "The genesis block can't be edited, because it is agreed on beforehand."
+            raise InvalidInput(
+                "block to edit", "genesis", "a block with a parent: genesis is agreed on beforehand", sentence=sentence
+            )
         self.world = world
         self.records = [first, *branch[:MAX_BLOCKS]]
         self.blocks = [record.block for record in self.records]
@@ -192,8 +195,12 @@ class StoredCopy:
         """Give a block the correct parent, roots and seal. Raises InvalidInput if this takes more than work."""
         rules = self.world.consensus.rules
         if not self.can_mine():
+            sentence = "Only proof-of-work blocks can be sealed again. This one would need its proposer's key."
             raise InvalidInput(
-                "seal", self.world.consensus.name, "proof of work: here the proposer's key would be needed"
+                "seal",
+                self.world.consensus.name,
+                "proof of work: here the proposer's key would be needed",
+                sentence=sentence,
             )
         self.get_opinion(position)
         block = self._rebuild(position, self.blocks[position])

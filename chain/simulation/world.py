@@ -33,7 +33,7 @@ from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.consensus.file_messages import copy_message
 from chain.consensus.protocol_file import find_file_name
 from chain.encoding import encode
-from chain.errors import InvalidTransaction, RuleBroken
+from chain.errors import InputRefused, InvalidTransaction, RuleBroken
 from chain.ledger.actions import Action
 from chain.ledger.block import Block
 from chain.ledger.ledger import Ledger
@@ -409,7 +409,7 @@ class World(WorldBase):
 
     def record_refusal(self, command: BaseCommand, error: RuleBroken) -> None:
         """Record a scenario's command that could not be applied."""
-        detail = f"{error.rule}: {error.message}"
+        detail = f"{error.rule}: {error.recorded if isinstance(error, InputRefused) else error.message}"
         self.record("refused-command", get_node(command), b"", detail, encode(command))
 
     # Arrivals and copies -----------------------------------------------------------------------------------------

@@ -72,7 +72,10 @@ def decode_address(text: str) -> Address:
         if not (is_address(clean) and ("…" in clean or "..." in clean)):
             raise
         # It is never completed, since a look-alike has the same ends. Programs go by the fault that it has as a text.
-        shortened = InvalidAddress("shortened address", f"{len(clean)} characters", "the whole address")
+        sentence = "This address is shortened, and others may have the same ends. Copy the whole address."
+        shortened = InvalidAddress(
+            "shortened address", f"{len(clean)} characters", "the whole address", sentence=sentence
+        )
         shortened.thing = error.thing
         shortened.value = error.value
         raise shortened from None
@@ -83,12 +86,17 @@ def _decode(clean: str, typed_length: int) -> Address:
     if lower.startswith(ETHEREUM_PREFIX):
         return _decode_ethereum_address(clean[len(ETHEREUM_PREFIX) :])
     if not lower.startswith(_HEAD):
+        sentence = f"An address must begin with {_HEAD} or {ETHEREUM_PREFIX}."
         raise InvalidAddress(
-            "address", f"{typed_length} characters", f"a text that begins with {_HEAD} or {ETHEREUM_PREFIX}"
+            "address",
+            f"{typed_length} characters",
+            f"a text that begins with {_HEAD} or {ETHEREUM_PREFIX}",
+            sentence=sentence,
         )  # never show the text
     check_case(clean)
     if len(lower) != ADDRESS_LENGTH:
-        raise InvalidAddress("address length", len(lower), f"{ADDRESS_LENGTH} characters")
+        sentence = f"This address has {len(lower)} characters, but a complete one has {ADDRESS_LENGTH}."
+        raise InvalidAddress("address length", len(lower), f"{ADDRESS_LENGTH} characters", sentence=sentence)
     version, *values = check_data(ADDRESS_PREFIX, lower[len(_HEAD) :])
     if version != ADDRESS_VERSION:
         raise InvalidAddress("address version", version, f"{ADDRESS_VERSION}")
@@ -101,7 +109,10 @@ def _decode_ethereum_address(digits: str) -> Address:
         raise InvalidAddress("address", f"{len(digits)} characters after {ETHEREUM_PREFIX}", allowed)
     address = Address(bytes.fromhex(digits))
     if digits not in (digits.lower(), digits.upper(), encode_ethereum_address(address)[len(ETHEREUM_PREFIX) :]):
-        raise InvalidAddress("address checksum", "capital letters", "those of EIP-55; a character may be mistyped")
+        sentence = "This address may have a typo: its capital letters don't match its EIP-55 checksum."
+        raise InvalidAddress(
+            "address checksum", "capital letters", "those of EIP-55; a character may be mistyped", sentence=sentence
+        )
     return address
 
 

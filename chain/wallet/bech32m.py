@@ -77,11 +77,17 @@ def check_data(prefix: str, data: str) -> list[int]:
     values = [CHARSET.index(character) for character in data]
     residue = compute_residue(prefix, values)
     if residue == BECH32_RESIDUE:
-        raise InvalidAddress("checksum", data[-CHECKSUM_LENGTH:], "a bech32m checksum", "this one is right for bech32")
+        sentence = "This address has a bech32 checksum, but it needs a bech32m checksum."
+        raise InvalidAddress(
+            "checksum", data[-CHECKSUM_LENGTH:], "a bech32m checksum", "this one is right for bech32", sentence=sentence
+        )
     if residue != BECH32M_RESIDUE:
         wrong = find_wrong_value(prefix, values)
         hint = "" if wrong is None else f"if only one character is wrong, it is character {first + wrong}"
-        raise InvalidAddress("checksum", data[-CHECKSUM_LENGTH:], "the checksum of the characters before it", hint)
+        sentence = f"This address has a typo; {hint or 'its checksum does not match'}."
+        raise InvalidAddress(
+            "checksum", data[-CHECKSUM_LENGTH:], "the checksum of the characters before it", hint, sentence=sentence
+        )
     return values[:-CHECKSUM_LENGTH]
 
 
@@ -107,8 +113,12 @@ def check_case(text: str) -> None:
     upper = next((index for index, character in enumerate(text) if character.isupper()), None)
     if lower is not None and upper is not None:
         position = max(lower, upper)
+        sentence = "An address must be all in lower case or all in upper case."
         raise InvalidAddress(
-            f"character {position + 1}", text[position], "all in lower case or all in upper case, not mixed"
+            f"character {position + 1}",
+            text[position],
+            "all in lower case or all in upper case, not mixed",
+            sentence=sentence,
         )
 
 

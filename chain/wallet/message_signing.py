@@ -105,7 +105,10 @@ def parse_armour(armour: str) -> SignedMessage:
     for marker, position in ((_BEGIN_MESSAGE, 0), (_BEGIN_SIGNATURE, -5), (_END, -1)):
         if len(lines) < 7 or lines[position] != marker or lines.count(marker) > 1:
             # the text may contain secrets and must not be shown
-            raise InvalidInput("signed message", "another text", f"one message, with a line {marker}")
+            sentence = f"The text must contain exactly one signed message, with the line {marker}."
+            raise InvalidInput(
+                "signed message", "another text", f"one message, with a line {marker}", sentence=sentence
+            )
     values = []
     for name, line in zip(_FIELDS, lines[-4:-1], strict=True):
         found, _, value = line.partition(":")

@@ -223,7 +223,8 @@ def to_seed(phrase: Phrase, passphrase: Secret[str] = NO_PASSPHRASE) -> Secret[b
     try:
         salt = unicodedata.normalize("NFKD", "mnemonic" + passphrase.reveal()).encode()
     except UnicodeEncodeError:
-        raise InvalidInput("passphrase", "…", "Unicode characters") from None
+        sentence = "The passphrase may contain only valid Unicode characters."
+        raise InvalidInput("passphrase", "…", "Unicode characters", sentence=sentence) from None
     return Secret(hashlib.pbkdf2_hmac("sha512", phrase.text.reveal().encode(), salt, PBKDF2_ROUNDS, SEED_BYTES))
 
 

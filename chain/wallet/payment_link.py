@@ -12,7 +12,7 @@ Source: BIP-21 and BIP-321, whose ``message`` is called ``memo`` here. A plus si
 from typing import Final, NamedTuple
 from urllib.parse import quote, unquote
 
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, format_value
 from chain.units import COIN_DECIMALS, Address, Amount, format_amount, parse_amount
 from chain.wallet.address import decode_address, encode_address, is_address
 
@@ -61,9 +61,18 @@ def parse_link(text: str, coin_decimals: int = COIN_DECIMALS) -> PaymentLink:
         name, _, value = part.partition("=")
         name = name.lower()  # QR codes in upper case are smaller, and names in BIP-321 are case-insensitive
         if name in parts:
-            raise InvalidInput("payment link", name, "each part once")
+            sentence = f"The payment link has the part '{format_value(name)}' twice. Remove one."
+            raise InvalidInput("payment link", name, "each part once", sentence=sentence)
         if name.startswith("req-"):
-            raise InvalidInput("payment link", name, f"{', '.join(_PARTS)}; this link requires an unsupported feature")
+            sentence = (
+                f"This payment link requires the feature '{format_value(name)}', which chainroom doesn't support."
+            )
+            raise InvalidInput(
+                "payment link",
+                name,
+                f"{', '.join(_PARTS)}; this link requires an unsupported feature",
+                sentence=sentence,
+            )
         parts[name] = _decode_part(name, value)
     label = parts.get("label", "")
     if len(label) > LABEL_LIMIT:

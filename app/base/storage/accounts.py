@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 from tinydb import TinyDB
 
 from app.base.storage.errors import DamagedFile, ExistingFile
-from chain.errors import ChainroomError, InvalidInput
+from chain.errors import ChainroomError, InvalidInput, format_value
 from chain.ledger.multisig import Policy, build_policy
 from chain.units import Address
 from chain.wallet.address import compute_address, decode_address, encode_address, encode_ethereum_address
@@ -120,7 +120,8 @@ def pick_account(accounts: list[WalletAccount], name: str | int) -> WalletAccoun
 def check_label_is_free(label: str, accounts: list[WalletAccount]) -> None:
     """Check that no other account has the label. Raises InvalidInput."""
     if any(account.label == label for account in accounts):
-        raise InvalidInput("label", label, "one that no other account has")
+        sentence = f"Another account is already called '{format_value(label)}'. Choose another label."
+        raise InvalidInput("label", label, "one that no other account has", sentence=sentence)
 
 
 def read_accounts(database: TinyDB, where: Path) -> list[WalletAccount]:

@@ -49,13 +49,15 @@ def explain_errors(path: Path, failure: str, *, is_writing: bool = False) -> Ite
     try:
         yield
     except OSError as error:
+        if is_writing and error.errno == errno.ENOENT and not os.path.exists(path.parent):
+            raise StorageError(f"cannot be written because the folder '{path.parent}' doesn't exist", path) from None
         advice = _ADVICE.get(error.errno or 0) if is_writing else None
         raise StorageError(failure % error.strerror + (f"; {advice}" if advice else ""), path) from None
 
 
 def make_directory(path: Path) -> None:
     """Create a directory that only its owner can access, unless it exists. Raises StorageError."""
-    with explain_errors(path, "cannot create this directory: %s", is_writing=True):
+    with explain_errors(path, "cannot be created: %s", is_writing=True):
         for missing in [folder for folder in (path, *path.parents) if not folder.exists()][::-1]:
             missing.mkdir(mode=DIRECTORY_MODE, exist_ok=True)  # "parents=True" would ignore the mode
 
@@ -70,7 +72,7 @@ def read_whole(path: Path, limit_bytes: int) -> bytes:
         try:
             descriptor = os.open(path, os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | _OPEN_FLAGS)
         except FileNotFoundError:
-            raise MissingFile(BROKEN_LINK if path.is_symlink() else "there is no such file", path) from None
+            raise MissingFile(BROKEN_LINK if path.is_symlink() else "doesn't exist", path) from None
         with open(descriptor, "rb") as file:
             status = os.fstat(descriptor)
             if not stat.S_ISREG(status.st_mode):
@@ -113,7 +115,7 @@ def write_new(path: Path, data: bytes, *, mode: int = FILE_MODE) -> None:
             except (OSError, AttributeError) as error:
                 # Without hard links, as in a browser tab, rename: two writers could then race.
                 if isinstance(error, FileExistsError) or path.exists():
-                    raise ExistingFile("exists already; it was not overwritten", path) from None
+                    raise ExistingFile("already exists", path) from None
                 _replace(temporary, path)
         _sync_directory(path.parent)
 

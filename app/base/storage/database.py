@@ -191,7 +191,7 @@ def lock_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
             lock.acquire()
         except Timeout:
             raise StorageBusy(
-                f"in use by another chainroom for more than {timeout_s:g} seconds; close it and try again", path
+                f"is in use by another chainroom for more than {timeout_s:g} seconds; close it and try again", path
             ) from None
     try:
         yield
@@ -284,7 +284,7 @@ def _load(path: Path, kind: FileKind, on_notice: Notice) -> tuple[Tables, bool]:
         if not problem:
             return {}, False
         raise DamagedFile(f"{problem}; there is no good backup; the file was left as it is") from None
-    on_notice(f"{problem or f'{path}: is missing'}; using the backup {backup.name}, which is one change older")
+    on_notice(f"{problem or f'{path} is missing'}; using the backup {backup.name}, which is one change older")
     return tables, True
 
 
@@ -306,7 +306,7 @@ def parse_tables(data: bytes, kind: FileKind, where: str) -> Tables:
     header = tables.pop(HEADER_TABLE, None) if isinstance(tables, dict) else None
     header = header.get("1") if isinstance(header, dict) else None
     if not isinstance(header, dict):
-        raise DamagedFile("is not a file of chainroom (it has no header)", where)
+        raise DamagedFile("is not a chainroom file (it has no header)", where)
     name = header.get("kind")
     version = header.get("format")
     if name != kind.name:
@@ -365,7 +365,7 @@ def _parse_json(data: bytes, where: str) -> object:
     except RecursionError:
         raise DamagedFile("is nested too deeply", where) from None
     except ValueError:
-        raise DamagedFile("holds a number that is not allowed", where) from None
+        raise DamagedFile("contains an invalid number", where) from None
 
 
 def _refuse_constant(text: str) -> NoReturn:

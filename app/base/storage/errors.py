@@ -4,18 +4,29 @@ from pathlib import Path
 
 from chain.errors import ChainroomError
 
+_VERBS = ("already ", "cannot ", "contains ", "doesn't ", "has ", "holds ", "is ", "looks ", "was ")
+
 
 class StorageError(ChainroomError):
-    """A file cannot be read or written. ``where`` names the file, unless the reason does."""
+    """A file cannot be read or written. ``where`` names the file, unless the reason does.
+
+    A reason that begins with a verb, such as ``is empty``, has the file as its subject.
+    """
 
     def __init__(self, reason: str, where: Path | str = "") -> None:
         self.reason = reason
         self.where = str(where)
-        super().__init__(f"{where}: {reason}" if where else reason)
+        self.is_about_file = reason.startswith(_VERBS)
+        super().__init__(self._name_file(self.where))
+
+    def _name_file(self, name: str) -> str:
+        if not name:
+            return self.reason
+        return f"{name} {self.reason}" if self.is_about_file else f"{name}: {self.reason}"
 
     def describe(self) -> str:
         """Return the message with the file's name, without its folder."""
-        return f"{Path(self.where).name}: {self.reason}" if self.where else self.reason
+        return self._name_file(Path(self.where).name)
 
 
 class StorageBusy(StorageError):
@@ -49,6 +60,16 @@ class ChangedFile(StorageError):
 
 class ExistingFile(StorageError):
     """A file or entry already exists and was not overwritten."""
+
+
+class ExistingSave(ExistingFile):
+    """A save already has the name."""
+
+    def __init__(self, path: Path) -> None:
+        super().__init__(f"A save called '{path.stem}' already exists", path)
+
+    def _name_file(self, name: str) -> str:
+        return self.reason
 
 
 class WrongPassword(StorageError):

@@ -10,7 +10,7 @@ from urllib.parse import unquote
 
 from app.base.storage.errors import ExistingFile
 from app.base.storage.file_names import remove_suffix
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, format_value
 
 SUFFIX = ".json"
 NAME_LIMIT = 64
@@ -26,19 +26,35 @@ _STEM_LIMIT = NAME_LIMIT - 24
 FUTURE = " future "
 """Stands before the number in the names of futures that were left."""
 _RESERVED = {"con", "prn", "aux", "nul", *(f"{port}{number}" for port in ("com", "lpt") for number in range(10))}
+_MARKS = " -_.,"
 _ALLOWED = f"1 to {NAME_LIMIT} letters, digits, spaces, '-', '_', ',' or '.', beginning with a letter or digit"
 
 
 def check_name(name: str) -> str:
     """Return the normalized name of a save. Raises InvalidInput if it is not a safe file name."""
     name = unicodedata.normalize("NFC", name).removesuffix(SUFFIX)
-    is_plain = all(letter.isalnum() or letter in " -_.," for letter in name)
+    is_plain = all(letter.isalnum() or letter in _MARKS for letter in name)
     is_short = len(name) <= NAME_LIMIT and len(name.encode("utf-8", "replace")) <= 3 * NAME_LIMIT
     if not (name and is_plain and is_short and name[0].isalnum() and name[-1] not in " .,"):
-        raise InvalidInput("name of a save", name, _ALLOWED)
+        raise InvalidInput("name of a save", name, _ALLOWED, sentence=_explain_name(name))
     if name.partition(".")[0].lower() in _RESERVED:
-        raise InvalidInput("name of a save", name, "any name that is not reserved by an operating system")
+        sentence = f"The name '{format_value(name)}' is reserved by an operating system. Choose another name."
+        raise InvalidInput(
+            "name of a save", name, "any name that is not reserved by an operating system", sentence=sentence
+        )
     return name
+
+
+def _explain_name(name: str) -> str:
+    if wrong := [letter for letter in name if not (letter.isalnum() or letter in _MARKS)]:
+        shown = "an apostrophe" if wrong[0] in "'’" else f"'{format_value(wrong[0])}'"
+        advice = "Use letters, digits, spaces, hyphens, underscores, commas or full stops."
+        return f"A save's name can't contain {shown}. {advice}"
+    if not name[:1].isalnum():
+        return "A save's name must begin with a letter or digit."
+    if name[-1] in " .,":
+        return "A save's name can't end with a space, a comma or a full stop."
+    return f"This name is too long. A save's name can have at most {NAME_LIMIT} characters."
 
 
 def check_lasting_name(name: str) -> str:

@@ -54,9 +54,16 @@ from app.base.storage.database import (
     read_database,
     write_tables,
 )
-from app.base.storage.errors import ChangedFile, DamagedFile, ExistingFile, MissingFile, StorageError, UnknownName
+from app.base.storage.errors import (
+    ChangedFile,
+    DamagedFile,
+    ExistingSave,
+    MissingFile,
+    StorageError,
+    UnknownName,
+)
 from app.base.storage.file_names import choose_free, find_name, list_files, remove_suffix
-from app.base.storage.installation import name_program
+from app.base.storage.installation import name_command, name_program
 from app.base.storage.save_names import (
     BEFORE,
     FUTURE,
@@ -71,7 +78,7 @@ from app.base.storage.save_names import (
     is_name,
     name_file,
 )
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, format_value
 
 SaveDocument = dict[str, Any]
 """A run as a JSON object, defined by ``chain.replay``."""
@@ -90,7 +97,6 @@ _IDENTITY = re.compile(r"[0-9a-f]{16}")
 _LATEST_S = 2**34  # a time that every system can convert
 _SET_ASIDE = f"{LAST}{SUFFIX}.unreadable-"
 """How a last run is renamed that a release can't read. Another release may."""
-_TAKEN = "a save of this name exists already; it was not overwritten"
 
 
 class SaveEntry(NamedTuple):
@@ -156,7 +162,14 @@ def encode_save(document: SaveDocument, other_tables: Tables | None = None) -> b
 
 def open_save_file(path: Path, limit_bytes: int = IMPORT_LIMIT_BYTES) -> TinyDB:
     """Read all tables of a save. Raises MissingFile, DamagedFile, NewerFile, StorageError."""
-    return open_tables(parse_tables(read_whole(path, limit_bytes), SAVE, str(path)))
+    data = read_whole(path, limit_bytes)
+    try:
+        return open_tables(parse_tables(data, SAVE, str(path)))
+    except DamagedFile:
+        if path.suffix.lower() != ".toml":
+            raise
+        command = name_command("play", str(path))
+        raise DamagedFile(f"looks like a scenario, not a saved run. Use “{command}” to open it", path) from None
 
 
 def get_other_tables(database: TinyDB) -> Tables:
@@ -347,7 +360,7 @@ class Saves:
         name = check_name(name)
         path = self._get_path(name)
         _check_is_no_record(path)
-        taken = ExistingFile(_TAKEN, path)
+        taken = ExistingSave(path)
         if not overwrite and self.is_own(name):
             raise taken
         if not os.path.lexists(path) and (copied := _name_saves(self.directory).get(name)):
@@ -387,7 +400,7 @@ class Saves:
             return
         if found.path.is_symlink() and not found.is_shipped:  # it stays a link, and its target is not touched
             if self.is_own(new_name):
-                raise ExistingFile(_TAKEN, self._get_path(new_name))
+                raise ExistingSave(self._get_path(new_name))
             _move(found.path, self._get_path(new_name))
             return
         with self.lock(found.name):
@@ -485,8 +498,8 @@ class Saves:
             return _SaveFile(name, path)
         if self.shipped is not None and (self.shipped / path.name).exists():
             return _SaveFile(name, self.shipped / path.name, is_shipped=True)
-        fact = f"{name}: there is no save of this name in {self.directory}"
-        raise UnknownName(typed, fact, f"'{name_program()} saves list' lists them")
+        fact = f"There is no save called '{name}'"
+        raise UnknownName(typed, fact, f"Run '{name_program()} saves list' to see your saves")
 
     def _get_entries_in(self, directory: Path | None, *, is_shipped: bool) -> Iterator[SaveEntry]:
         if directory is not None:
@@ -529,7 +542,10 @@ def _move_with_backup(path: Path, target: Path) -> None:
 
 def _check_is_no_record(path: Path) -> None:
     if is_record_file(path):
-        raise InvalidInput("name of a save", path.stem, "any name that is not that of a class's record")
+        sentence = f"The name '{format_value(path.stem)}' belongs to the record of a class. Choose another name."
+        raise InvalidInput(
+            "name of a save", path.stem, "any name that is not that of a class's record", sentence=sentence
+        )
 
 
 def _is_protected(path: Path) -> bool:

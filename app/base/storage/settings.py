@@ -18,7 +18,7 @@ from app.base.storage.database import (
     read_database,
 )
 from app.base.storage.errors import StorageError
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, describe_error
 
 Value = str | int | float | bool | None
 
@@ -107,5 +107,5 @@ class Settings:
             try:
                 values[name] = check_setting(name, value)
             except InvalidInput as error:
-                self._on_notice(f"{self._path}: {error}; using the default")
+                self._on_notice(f"{self._path}: {describe_error(error)} The default is used instead.")
         return values

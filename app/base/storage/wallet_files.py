@@ -13,7 +13,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import StorageError
 from app.base.storage.keystore import Keystore
 from app.base.storage.settings import Settings
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, format_value
 from chain.units import Address
 
 FIRST_FILE: Final = "wallet.json"
@@ -99,7 +99,8 @@ def get_free_path(keystore: Keystore) -> Path:
 def check_name_is_free(keystore: Keystore, name: str) -> None:
     """Check that no other wallet has the name. Raises InvalidInput."""
     if any(entry.name == name.strip() and entry.path != keystore.path for entry in list_wallets(keystore)):
-        raise InvalidInput("wallet name", name, "one that no other wallet has")
+        sentence = f"Another wallet is already called '{format_value(name)}'. Choose another name."
+        raise InvalidInput("wallet name", name, "one that no other wallet has", sentence=sentence)
 
 
 def choose_path(folder: Path, settings: Settings) -> Path:

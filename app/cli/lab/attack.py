@@ -291,7 +291,8 @@ def run_attack(
     simulation.run_until(TimeUs(MINUTE))
     refusal = attack.refuse(simulation)
     if refusal:
-        raise InvalidInput("scenario", scenario, f"another one ({refusal})")
+        sentence = f"This scenario can't be used: {refusal}"
+        raise InvalidInput("scenario", scenario, f"another one ({refusal})", sentence=sentence)
     if defended and not as_json and attack.build(simulation.world, True) == attack.build(simulation.world, False):
         print_text("There is no defence to add in this scenario, so the attack runs as it does without one.")
     elif defended and not as_json:

@@ -43,7 +43,7 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
 def write_dataset(protocols: tuple[str, ...], runs: int, is_balanced: bool, seed: int, table: Path) -> None:
     """Run random networks with and without faults, and write node observations labelled with the true cause."""
     if str(table) != STANDARD_STREAM and table.exists():  # say so before the work, not after it
-        raise ExistingFile("exists already; it was not overwritten", table)
+        raise ExistingFile("already exists", table)
     cases = []
     for protocol in dict.fromkeys(protocols):
         seeds = list_balanced_seeds(protocol, seed, runs) if is_balanced else range(seed, seed + runs)

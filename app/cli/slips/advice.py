@@ -9,7 +9,8 @@ import click
 
 from app.cli.slips.typed import Given
 from app.cli.slips.values import find_usual_setting, get_kind, list_attacks, list_protocols, list_stored
-from chain.errors import format_value
+from chain.errors import Mistake
+from chain.wording import SPANS, TYPED_SPANS, join_choices, name_subject, quote_value
 
 _THINGS: Final[Sequence[tuple[str, Callable[[], Iterable[str]], str]]] = (
     ("a scenario", partial(list_stored, "scenario"), "play"),
@@ -24,14 +25,19 @@ SETTINGS: Final = ("A.B=VALUE", "A.B=1,2,4")
 
 
 def offer(alternatives: Iterable[str]) -> str:
-    """Return ``Try a or b``."""
-    return f"Try {' or '.join(alternatives)}"
+    """Return ``Did you mean a or b?``"""
+    return f"Did you mean {join_choices([*alternatives])}?"
 
 
 def offer_correction(given: Given) -> str:
     """Return the nearest values, or an empty string."""
     corrected = get_kind(given.context.command, given.parameter).correct(given.typed)
-    return offer(map(given.write, corrected)) if corrected else ""
+    return offer_values(given, corrected)
+
+
+def offer_values(given: Given, values: Sequence[str]) -> str:
+    """Offer values in place of a typed one, or return an empty string if there are none."""
+    return offer(given.write(value) if given.option else f"'{value}'" for value in values) if values else ""
 
 
 def give_example(given: Given) -> str:
@@ -40,11 +46,13 @@ def give_example(given: Given) -> str:
     return f"Example: {given.write(usual or get_kind(given.context.command, given.parameter).example)}"
 
 
-def refuse(given: Given, label: str, reason: str) -> str:
+def refuse(given: Given, label: str, mistake: Mistake) -> str:
     """Return the message about a value: with the nearest values, or else with the reason and an example."""
+    if mistake.allowed in (SPANS, TYPED_SPANS) and given.typed.isdecimal():  # the reason has the nearest values
+        return mistake.describe(label)
     if correction := offer_correction(given):
-        return f"{label}: '{format_value(given.typed)}' is not allowed. {correction}"
-    return f"{label}: {reason.rstrip('.')}. {give_example(given)}"
+        return f"{label or name_subject(mistake.key)} can't be {quote_value(given.typed) or 'empty'}. {correction}"
+    return f"{mistake.describe(label)} {give_example(given)}"
 
 
 def explain_thing(word: str, context: click.Context) -> str:

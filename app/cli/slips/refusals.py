@@ -4,26 +4,38 @@ import os
 import re
 from contextlib import suppress
 
-from app.base.storage.errors import MissingFile, StorageError, UnknownName
+from app.base.storage.errors import ExistingFile, ExistingSave, MissingFile, StorageError, UnknownName
 from app.cli.base import HELP
 from app.cli.scenario_options import SHORT_FOR
-from app.cli.slips.advice import SETTINGS, explain_thing, give_example, offer, offer_correction, refuse
+from app.cli.slips.advice import SETTINGS, explain_thing, give_example, offer_correction, offer_values, refuse
 from app.cli.slips.nearest import fold
 from app.cli.slips.typed import Given, TypedLine, name_parameter
 from app.cli.slips.values import correct_file
-from chain.errors import ChainroomError, InvalidInput, InvalidMnemonic, InvalidScenario, Mistake, format_value
+from chain.errors import (
+    ChainroomError,
+    InvalidInput,
+    InvalidMnemonic,
+    InvalidScenario,
+    Mistake,
+    describe_error,
+)
+from chain.wording import end_sentence
 
 
 def explain_refusal(error: ChainroomError, line: TypedLine) -> str:
     """Return an error's message, with a line for each mistake. It stays as it is if nothing typed has caused it."""
     if isinstance(error, UnknownName):
         return _explain_name(error, line)
+    if isinstance(error, ExistingSave) or (isinstance(error, ExistingFile) and error.is_about_file):
+        return _explain_existing(error, line)
     if isinstance(error, StorageError):
         return _explain_file(error, line)
     mistakes = error.list_mistakes()
-    if isinstance(error, InvalidInput) and str(error) == "\n".join(map(str, mistakes)):  # those of files have lines
+    message = describe_error(error)
+    is_plain = message == "\n".join(mistake.describe() for mistake in mistakes)  # those of files have lines
+    if isinstance(error, InvalidInput) and is_plain:
         return "\n".join(_explain_mistake(mistake, error, line) for mistake in mistakes)
-    return str(error)
+    return message
 
 
 def _explain_name(error: UnknownName, line: TypedLine) -> str:
@@ -33,9 +45,19 @@ def _explain_name(error: UnknownName, line: TypedLine) -> str:
     if given.typed == HELP:
         advice = f"Try {line.context.command_path} --help"
     else:
-        advice = explain_thing(given.typed, given.context) or offer_correction(given)
+        files = correct_file(given.typed) if os.path.splitext(given.typed)[1] else []
+        advice = explain_thing(given.typed, given.context) or offer_values(given, files) or offer_correction(given)
     text = f"{error.fact}. {advice}" if advice else f"{str(error).rstrip('.')}. {give_example(given)}"
     return f"{given.option}: {text}" if given.option else text
+
+
+def _explain_existing(error: ExistingFile, line: TypedLine) -> str:
+    options = {name for parameter in line.context.command.params for name in parameter.opts}
+    if "--force" not in options or "--force" in line.words:
+        return f"{error}. Choose another name."
+    if isinstance(error, ExistingSave) and "--name" in options:
+        return f"{error}. Use --force to replace it, or --name to choose another name."
+    return f"{error}. Use --force to overwrite it."
 
 
 def _explain_file(error: StorageError, line: TypedLine) -> str:
@@ -43,31 +65,32 @@ def _explain_file(error: StorageError, line: TypedLine) -> str:
     given = next((given for given in line.values if given.typed and os.path.abspath(given.typed) == path), None)
     if given is None:
         return str(error)
-    text = f"{given.option} {error}".lstrip()
+    text = end_sentence(f"{given.option}: {error}" if given.option else str(error))
     if not isinstance(error, MissingFile):
         return text
     if near := correct_file(given.typed):
-        return f"{text.rstrip('.')}. {offer(map(given.write, near))}"
-    return f"{text.rstrip('.')}. {give_example(given)}" if given.option else text
+        return f"{text} {offer_values(given, near)}"
+    return f"{text} {give_example(given)}" if given.option else text
 
 
 def _explain_mistake(mistake: Mistake, error: InvalidInput, line: TypedLine) -> str:
     given = max(line.values, key=lambda given: _measure_blame(given, mistake, error), default=None)
     if given is not None and _measure_blame(given, mistake, error):
-        return refuse(given, *_label(given, mistake))
+        return refuse(given, given.option, _fit_to_option(given, mistake))
     changes = [given.write(given.typed) for given in line.values if _find_key(given)]
-    return f"With {' '.join(changes)}, {mistake}" if changes and isinstance(error, InvalidScenario) else str(mistake)
+    text = mistake.describe()
+    return f"With {' '.join(changes)}: {text}" if changes and isinstance(error, InvalidScenario) else text
 
 
-def _label(given: Given, mistake: Mistake) -> tuple[str, str]:
-    """Return what a message begins with, and the reason. It keeps the mistake's key if that says more."""
+def _fit_to_option(given: Given, mistake: Mistake) -> Mistake:
+    """Return a mistake as it reads after the name of its option. It keeps its own key if that says more."""
     if not given.option:
-        return mistake.key, mistake.reason
+        return mistake
     if isinstance(mistake.value, float) and _is_same(given.typed, mistake.value):  # 30, not 30.0
-        return given.option, f"'{format_value(given.typed)}' is not allowed; allowed: {mistake.allowed}"
+        return mistake._replace(value=given.typed)
     is_about_key = given.parameter.metavar in SETTINGS and not _is_same(given.typed, mistake.value)
-    is_plain = given.parameter.name in SHORT_FOR or _has_word(given.typed, mistake.value)
-    return given.option, mistake.reason if is_plain and not is_about_key else str(mistake)
+    is_plain = given.parameter.name in SHORT_FOR or _is_same(given.typed, mistake.value) or mistake.key == given.option
+    return mistake if is_plain and not is_about_key else Mistake("", mistake.describe())
 
 
 def _find_key(given: Given) -> str:

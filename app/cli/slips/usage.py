@@ -11,7 +11,8 @@ from app.cli.slips.advice import explain_thing, give_example, offer, refuse
 from app.cli.slips.nearest import find_nearest
 from app.cli.slips.typed import Given, TypedLine, name_parameter
 from app.cli.slips.values import describe_number, get_kind, is_accepted, is_key, is_span, list_protocols, list_stored
-from chain.errors import format_value
+from chain.errors import Mistake, WrongValue, format_value
+from chain.wording import join_choices
 
 GROUPS: Final = ("lesson", "saves", "scenario", "wallet", "lab")
 """The commands that have commands. Finding them would import all others."""
@@ -21,7 +22,7 @@ _DASHES: Final = ("\N{EN DASH}", "\N{EM DASH}")
 def explain_usage(error: click.UsageError, line: TypedLine) -> str:
     """Return the message for an invalid command line."""
     context = line.context if error.ctx is None else error.ctx
-    return f"{_explain(error, context, line).rstrip('.')}; see '{context.command_path} --help'"
+    return f"{_explain(error, context, line).rstrip('.')} (see '{context.command_path} --help')"
 
 
 def _explain(error: click.UsageError, context: click.Context, line: TypedLine) -> str:
@@ -50,8 +51,9 @@ def _explain_unknown_command(word: str, group: click.Group, context: click.Conte
         return f"There is no command {word!r}. {thing}"
     flags = [name for option in _list_options(context) if option.is_flag for name in option.opts]
     near = near or find_nearest(word, [*flags, *_iter_nested(group, context)])
-    name = repr(word) if near else "of this name"
-    return f"There is no command {name}. Try: {', '.join(near or names)}"
+    if near:
+        return f"There is no command {word!r}. {offer(map(repr, near))}"
+    return f"There is no such command. Choose {join_choices(names)}"  # the word may be a password
 
 
 def _iter_nested(group: click.Group, context: click.Context) -> Iterator[str]:
@@ -107,7 +109,7 @@ def _explain_unknown_option(name: str, context: click.Context, line: TypedLine) 
         return f"{fact}: give the value alone. Example: {_write_example(context)}"
     if near:
         example = _write_option(near[0], context)
-        return f"{fact}. {offer(near)}" + (f". Example: {example}" if example != near[0] else "")
+        return f"{fact}. {offer(near)}" + (f" Example: {example}" if example != near[0] else "")
     if isinstance(context.command, click.Group):
         return f"{fact} here. The options of a command come after its name"
     return f"{fact}. This command has {', '.join(names)}"
@@ -139,9 +141,9 @@ def _explain_value(error: click.BadParameter, parameter: click.Parameter, line: 
     label = given.option or name_parameter(parameter)
     allowed = describe_number(parameter.type) or ", ".join(getattr(parameter.type, "choices", ()))
     if refused and allowed:
-        return refuse(given, label, f"'{format_value(given.typed)}' is not allowed; allowed: {allowed}")
+        return refuse(given, label, WrongValue(label, "", given.typed, allowed))
     if refused:
-        return refuse(given, label, error.message)
+        return refuse(given, label, Mistake(label, error.message))
     return f"{label}: {error.message.rstrip('.')}. {give_example(given)}"
 
 
@@ -159,9 +161,10 @@ def _explain_surplus(line: TypedLine) -> str:
     if flag is not None and flag.is_flag:
         return f"There are too many arguments, and {_explain_count(flag, context, line, '')}"
     if option is not None and not option.is_flag:
-        return _explain_count(option, context, line, "takes one value, so spaces need quotes")
+        return _explain_count(option, context, line, "takes one value. If it contains spaces, put it in quotes")
     if arguments := _list_arguments(context):
-        return f"There are too many arguments: this command takes {' '.join(arguments)}, and spaces need quotes"
+        advice = 'If a name contains spaces, put it in quotes, as in "Week 3"'
+        return f"Too many arguments. This command takes {join_choices(arguments, 'and')}. {advice}"
     return "This command takes no arguments"
 
 

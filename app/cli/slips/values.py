@@ -234,7 +234,11 @@ def _find_keys(typed: str, keys: Collection[str]) -> list[str]:
         return []
     table, _, last = typed.rpartition(".")
     near = find_nearest(last, keys)
-    return [key for key in near if key.rpartition(".")[0] == table] or near
+    siblings = [key for key in keys if key.rpartition(".")[0] == table]
+    is_misplaced = any(key.rpartition(".")[2] == last and "." in key for key in near)
+    if table and not is_misplaced:
+        return find_nearest(last, siblings) or near
+    return [key for key in near if key in siblings] or near
 
 
 def _correct_setting(text: str, *, has_several: bool = False) -> list[str]:

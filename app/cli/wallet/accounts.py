@@ -112,7 +112,8 @@ def _delete_wallet(keystore: Keystore, name: str, *, is_confirmed: bool) -> None
         note(unrestored)
     if not is_confirmed:
         allowed = f"--yes, once the recovery phrase of “{name_wallet(entries, entry)}” is on paper; nothing was deleted"
-        raise InvalidInput("confirmation", "none", allowed)
+        sentence = f"To confirm, add {allowed}."
+        raise InvalidInput("confirmation", "none", allowed, sentence=sentence)
     erase_wallet(keystore, entry)
     print_text(f"deleted {entry.name}")
 

@@ -33,6 +33,7 @@ from chain.ledger.transaction import SignedTransaction
 from chain.replay import read
 from chain.units import Address, TimeUs, parse_span
 from chain.wallet.address import encode_address
+from chain.wording import describe_unknown_node
 
 WAIT_S = 600
 """Time to wait for another command that is changing the same save, which may have a long run to replay."""
@@ -62,7 +63,7 @@ class SavedRun(NamedTuple):
         simulation = replay.simulation
         count = simulation.world.node_count
         if self.node >= count:
-            raise InvalidInput("node", self.node, f"0 to {count - 1}")
+            raise InvalidInput("node", self.node, f"0 to {count - 1}", sentence=describe_unknown_node(self.node, count))
         session = Session(simulation, cursor_us=simulation.now_us, bookmarks=Bookmarks(replay.document.bookmarks))
         return Payments(session, wallets, self.node)
 

@@ -26,7 +26,7 @@ from app.course.records import compute_independence, grade_review
 from app.course.runs import get_saved_revision, get_saved_student, parse_scenario_name, prepare_start
 from app.course.students import Student, iter_seeds, list_endings, read_student
 from app.run.lesson_records import LessonRecord, read_records
-from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork
+from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork, describe_error
 from chain.replay import Replay, RunDocument, check_rules_version, read
 from chain.scenario import Scenario, convert_scenario
 from chain.simulation.commands import SetPayee
@@ -156,7 +156,7 @@ def _build_unreadable(file: str, reason: str) -> HomeworkGrade:
 
 def _explain(error: Exception) -> str:
     if isinstance(error, ChainroomError):
-        return clean(str(error), MAX_REASON_LETTERS)
+        return clean(describe_error(error), MAX_REASON_LETTERS)
     return f"chainroom fails on it ({type(error).__name__})"
 
 
@@ -232,7 +232,7 @@ def _check_start(saved: RunDocument, start: Simulation) -> None:
         with limit_work(IDLE_WORK, TOO_MUCH):
             scenario = convert_scenario(saved.scenario, saved.rules_version)
     except InvalidScenario as error:
-        raise InvalidReplay(f"this run is damaged: {error}") from None
+        raise InvalidReplay(f"this run is damaged: {describe_error(error)}") from None
     texts = {name: getattr(start.scenario, name) for name in TEXTS}
     if replace(scenario, **texts) != start.scenario or [*saved.commands[: len(start.log)]] != start.log:
         raise InvalidReplay("it does not begin like the lesson")

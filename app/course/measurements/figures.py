@@ -34,7 +34,8 @@ def measure_figure_has(probe: Probe, words: str) -> int:
 
 def _get_figures(probe: Probe) -> tuple[Figure, ...]:
     if not probe.figures:
-        raise InvalidInput("measurement", "of a figure", "in a claim about a step that has a figure")
+        sentence = "This measurement can only be used in a claim about a step that has a figure."
+        raise InvalidInput("measurement", "of a figure", "in a claim about a step that has a figure", sentence=sentence)
     return probe.figures
 
 

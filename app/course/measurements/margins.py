@@ -37,4 +37,10 @@ def _survey(probe: Probe) -> Survey:
         for table in filter(None, (step.figure, step.beside, step.afterwards)):
             if isinstance(subject := read_subject(table), Subject):
                 return subject.survey(probe, step.input)
-    raise InvalidInput("measurement", "of a margin", "in a goal, setback or solution of a step with a tally of margin")
+    sentence = "This measurement can only be used in a goal, setback or solution of a step with a tally of margin."
+    raise InvalidInput(
+        "measurement",
+        "of a margin",
+        "in a goal, setback or solution of a step with a tally of margin",
+        sentence=sentence,
+    )

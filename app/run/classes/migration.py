@@ -36,7 +36,7 @@ from app.run.classes.record import (
 from app.run.classes.version_1 import list_members
 from app.run.tag import CLASS_ID, NOTES, is_lesson, read_highlight, read_tag
 from app.run.work import name_part
-from chain.errors import ChainroomError, InvalidReplay
+from chain.errors import ChainroomError, InvalidReplay, describe_error
 from chain.replay import check_rules_version, read
 from chain.simulation.commands import CommandEntry, TakeNode
 
@@ -187,7 +187,7 @@ def _iter_saved(
             saved_s = entry.changed_at.timestamp()
             runs.append((str(entry.path), saves.read(entry.name), saved_s, is_teaching and entry.is_automatic))
         except ChainroomError as error:
-            on_notice(f"This save is skipped: {error}")
+            on_notice(f"This save is skipped: {describe_error(error)}")
     for where, document, saved_s, is_class in runs:
         try:
             read(document)

@@ -59,7 +59,7 @@ from app.run.snapshots.run_cache import skip_ahead
 from app.run.tag import NO_LINK, SaveLink, pin_tag, put_tag, read_tag
 from app.run.work import PAUSED, RESULT, contains, continues, holds_work
 from chain.consensus.protocol_file import MissingProtocol
-from chain.errors import ChainroomError, InvalidReplay
+from chain.errors import ChainroomError, InvalidReplay, describe_error
 from chain.ledger.parameters import MAINNET
 from chain.replay import LINE, Replay, read, record
 from chain.rules_version import RULES_VERSION
@@ -67,6 +67,7 @@ from chain.scenario import Scenario, apply_settings, convert_scenario
 from chain.simulation.simulation import Simulation
 from chain.snapshot import Report
 from chain.units import TimeUs
+from chain.wording import end_sentence
 
 MAX_EVENTS: Final = 400_000
 """Runs with more events, which take about a minute, are not continued automatically."""
@@ -128,7 +129,7 @@ def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf
             saved_s = min(written_s, time.time())
             replace_save(saves, LAST, put_tag(document, tag), Remains(aside), saved_s=saved_s, other_tables=tables)
     except ChainroomError as error:
-        return f"The run was not saved: {error}."
+        return end_sentence(f"The run was not saved: {describe_error(error)}")
     return ""
 
 
@@ -153,7 +154,7 @@ def keep_future(saves: Saves, document: SaveDocument) -> str:
         with saves.lock(LAST):
             _save_aside(saves, document, time.time(), saves.propose_future(document))
     except ChainroomError as error:
-        return str(error)
+        return describe_error(error)
     return keep_run(saves, document)
 
 
@@ -164,7 +165,7 @@ def keep_last(saves: Saves) -> str:
             left_s = saves.get_entry(LAST).changed_at.timestamp()
             name = _save_aside(saves, read_run(saves, LAST), left_s)
     except ChainroomError as error:
-        return f"Your last run could not be saved under its own name: {error}"
+        return f"Your last run could not be saved under its own name: {describe_error(error)}"
     return f"Your last run is saved as {name}. Press {name_key('run.open')} to open it."
 
 

@@ -33,7 +33,7 @@ def holds_scenario(path: Path) -> bool:
 def parse_scenario_file(path: Path, text: str, settings: Sequence[str] = ()) -> Scenario:
     """Return the scenario in a file's text, with settings applied. Raises InvalidScenario."""
     name = remove_suffix(path.name, SCENARIO_SUFFIX if has_suffix(path.name, SCENARIO_SUFFIX) else path.suffix)
-    scenario = apply_settings(load_scenario(text, name), settings)
+    scenario = apply_settings(load_scenario(text, name, file_name=path.name), settings)
     if scenario.kind and (scenario.kind == "lesson" or path.parent != get_shipped_scenarios()):
         return replace(scenario, is_own=True)
     return scenario

@@ -52,7 +52,7 @@ def _check_run(document: SaveDocument, path: Path) -> None:
         raise DamagedFile(str(error), path) from None
     if not OLDEST_RULES_VERSION <= version <= RULES_VERSION:
         known = f"this program has versions {OLDEST_RULES_VERSION} to {RULES_VERSION}"
-        raise NewerFile(f"recorded with rules version {version}; {known}", path)
+        raise NewerFile(f"was recorded with rules version {version}; {known}", path)
 
 
 def read_states(entries: Iterable[SaveEntry]) -> list[SavedState]:

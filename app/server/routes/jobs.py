@@ -15,6 +15,7 @@ from app.server.authentication import is_teacher
 from app.server.host import SessionHost
 from app.server.routes.base import ListPage, Part, Run, build_router
 from chain.consensus.protocol_file import NO_FILES
+from chain.errors import describe_error
 
 jobs = build_router("jobs")
 MAX_RUNNING: Final = 2
@@ -43,7 +44,7 @@ async def _follow(host: SessionHost, job: JobModel) -> None:
         job.state = "done"
     except Exception as error:  # any failure must free the job's slot
         job.state = "failed"
-        job.result = job.result or str(error)
+        job.result = job.result or describe_error(error)
         with suppress(ProcessLookupError):
             job._process.kill()
     host.broadcast({"job": job.model_dump(include={"number", "state"})})

@@ -48,7 +48,7 @@ from app.web.blocks import ClassBlockModel, list_blocks
 from app.web.files import build_page
 from app.web.payments import PaymentModel, list_payments
 from chain.adversary.byzantine import Byzantine
-from chain.errors import ChainroomError, InvalidInput, RuleBroken
+from chain.errors import ChainroomError, InvalidInput, RuleBroken, describe_error
 from chain.ledger.actions import Action, Transfer
 from chain.ledger.transaction import decode_transaction, encode_transaction
 from chain.simulation.commands import AnyFault, Command, LocalFault, MineBlock, SubmitTransaction, TurnByzantine
@@ -253,7 +253,7 @@ def _note_refusal(room: Classroom, node: int) -> Iterator[None]:
     try:
         yield
     except ChainroomError as error:
-        room.refused[node] = error.message if isinstance(error, RuleBroken) else str(error)
+        room.refused[node] = error.message if isinstance(error, RuleBroken) else describe_error(error)
         raise
     room.refused.pop(node, None)
 

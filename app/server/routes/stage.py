@@ -30,7 +30,7 @@ from app.server.classroom.stage import (
 )
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Room
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 
 stage = build_router("class")
 _TURNS: Final = WeakKeyDictionary[Classroom, asyncio.Lock]()
@@ -56,7 +56,7 @@ def _describe_choice(name: str) -> PlanChoiceModel:
     try:
         plan = check_plan(read_plan_text(name), f"{name}.toml")
     except ChainroomError as error:
-        return PlanChoiceModel(name=name, title=f"{name}.toml", minutes=0, problem=str(error))
+        return PlanChoiceModel(name=name, title=f"{name}.toml", minutes=0, problem=describe_error(error))
     return PlanChoiceModel(name=name, title=plan.title, minutes=sum(part.minutes for part in plan.part), problem="")
 
 

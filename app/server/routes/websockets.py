@@ -22,7 +22,7 @@ from app.server.routes.base import PREFIX, Run
 from app.server.routes.classroom import Own, Room
 from app.server.routes.participants import order_block, order_strike
 from app.timeline.slides import hide_notes
-from chain.errors import ChainroomError, CommandRefused
+from chain.errors import ChainroomError, CommandRefused, describe_error
 from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import AnyFault, Command, MineBlock, RequestCoins, SubmitTransaction, TurnByzantine
 
@@ -126,4 +126,4 @@ async def _obey(socket: WebSocket, room: Classroom, node: int, grant: Grant) -> 
                 )
             await _order(socket, room, node, command)
         except (ChainroomError, msgspec.DecodeError) as error:
-            await socket.send_text(str(error))
+            await socket.send_text(describe_error(error))

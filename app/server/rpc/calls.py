@@ -67,7 +67,13 @@ def build_message(reader: ChainReader, request: Table, max_gas: int | None = Non
         raise InvalidInput("chainId", request["chainId"], f"{reader.parameters.chain_id}, this chain's ID")
     tip = request.get("maxPriorityFeePerGas")
     if "gasPrice" in request and (tip is not None or "maxFeePerGas" in request):
-        raise InvalidInput("gasPrice", request["gasPrice"], "either gasPrice or maxFeePerGas and maxPriorityFeePerGas")
+        sentence = "Use either gasPrice or maxFeePerGas and maxPriorityFeePerGas, but not both."
+        raise InvalidInput(
+            "gasPrice",
+            request["gasPrice"],
+            "either gasPrice or maxFeePerGas and maxPriorityFeePerGas",
+            sentence=sentence,
+        )
     if tip is not None and tip > request.get("maxFeePerGas", tip):
         raise RpcError(f"max priority fee per gas higher than max fee per gas: {tip} and {request['maxFeePerGas']}")
     find_type(request)

@@ -75,7 +75,8 @@ async def _get_logs(caller: Caller, query: Table) -> list[Table]:
     found = list[Table]()
     if (key := query.get("blockHash")) is not None:
         if query.get("fromBlock") or query.get("toBlock"):
-            raise InvalidInput("blockHash", key, "either blockHash or fromBlock and toBlock")
+            sentence = "Use either blockHash or fromBlock and toBlock, but not both."
+            raise InvalidInput("blockHash", key, "either blockHash or fromBlock and toBlock", sentence=sentence)
         return reader.describe_logs(reader.get_block({"blockHash": key}), has)
     first, last = (reader.get_block(query.get(bound) or "latest").height for bound in ("fromBlock", "toBlock"))
     if first > last:
@@ -94,7 +95,8 @@ class Follower:
 
     def __init__(self, kind: str, reader: ChainReader, choice: Any) -> None:
         if kind not in _CHOICES:
-            raise InvalidInput("subscription", kind, "newHeads, logs and newPendingTransactions")
+            sentence = "You can subscribe to newHeads, logs and newPendingTransactions."
+            raise InvalidInput("subscription", kind, "newHeads, logs and newPendingTransactions", sentence=sentence)
         if choice and not isinstance(choice, _CHOICES[kind]):
             raise InvalidInput("option", choice, "a query for logs, true for whole pending transactions, or none")
         self.kind = kind

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from chain.errors import ChainroomError, InvalidTransaction
+from chain.errors import ChainroomError, InvalidTransaction, describe_error
 from chain.ledger.block_run import BlockRun, build_machine_context
 from chain.ledger.context import BlockContext
 from chain.ledger.state import State
@@ -60,4 +60,4 @@ class PendingBlock(NamedTuple):
 
 def _describe(error: Exception) -> str:
     """The text of an unexpected exception may contain secrets."""
-    return str(error) if isinstance(error, ChainroomError) else f"executing it raises {type(error).__name__}"
+    return describe_error(error) if isinstance(error, ChainroomError) else f"executing it raises {type(error).__name__}"

@@ -29,7 +29,7 @@ from app.server.rpc.reading import READING
 from app.server.rpc.sending import SENDING
 from app.server.rpc.traces.methods import TRACING
 from app.server.rpc.values import RpcError
-from chain.errors import ChainroomError, InvalidInput, RuleBroken
+from chain.errors import ChainroomError, InvalidInput, RuleBroken, describe_error
 
 MAX_REQUESTS: Final = 1000
 """Maximum number of requests in a batch. Source: go-ethereum, BatchRequestLimit."""
@@ -102,7 +102,7 @@ async def _run(caller: Caller, request: Any) -> Any:
         is_input = isinstance(error, InvalidInput | msgspec.ValidationError)
         code = values.INVALID_PARAMETERS if is_input else values.REFUSED
         prefix = FAMILIAR.get(error.rule, "") if isinstance(error, RuleBroken) else ""
-        return RpcError(f"{prefix}{error}", code)
+        return RpcError(f"{prefix}{describe_error(error)}", code)
 
 
 def _get_id(request: Any) -> str | int | float | None:

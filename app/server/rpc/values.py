@@ -14,7 +14,7 @@ from msgspec.json import decode
 
 from chain.contracts.ethereum_transaction import AccessList
 from chain.contracts.evm.message import Authorization
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, describe_error
 from chain.units import Address
 
 PARSE_ERROR = -32700
@@ -108,7 +108,8 @@ def _read_overrides(value: Any) -> dict[Address, Table]:
     rows = convert(value, Table).items()
     changes = {_read_address(name): read_fields(fields, "state override", _ACCOUNT) for name, fields in rows}
     if any({"state", "stateDiff"} <= override.keys() for override in changes.values()):
-        raise InvalidInput("state override", "state, stateDiff", "only one of them for an account")
+        sentence = "An account's override can have either state or stateDiff, but not both."
+        raise InvalidInput("state override", "state, stateDiff", "only one of them for an account", sentence=sentence)
     return changes
 
 
@@ -187,5 +188,5 @@ def read_parameters(function: Callable[..., Any], values: list[Any]) -> list[Any
                 parameter.default if value is None and index >= required else _READERS[parameter.name](value)
             )
         except (InvalidInput, DecodeError) as error:
-            raise RpcError(f"params[{index}]: {error}", INVALID_PARAMETERS) from None
+            raise RpcError(f"params[{index}]: {describe_error(error)}", INVALID_PARAMETERS) from None
     return arguments

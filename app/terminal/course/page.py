@@ -19,7 +19,8 @@ from app.terminal.course.questions import GUESS_NOTE, REVIEW_NOTE, build_story, 
 from app.terminal.figures.answers import build_answers
 from app.terminal.figures.layout import Button
 from app.terminal.shell.program import Program
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
+from chain.wording import end_sentence
 
 
 @dataclass
@@ -79,7 +80,8 @@ def build_page(app: Program, attempt: Attempt) -> Page:
     try:
         return _build_step(app, attempt)
     except ChainroomError as error:
-        problem = f"This step can't be drawn: {clean(str(error), 300)}. Its author can test it with “lesson check”."
+        problem = f"This step can't be drawn: {clean(describe_error(error), 300)}"
+        problem = f"{end_sentence(problem)} Its author can test it with “lesson check”."
         return Page(f"step {attempt.seen + 1}", [Content.styled(problem, "$error")], phase="faulty")
 
 

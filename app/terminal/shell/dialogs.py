@@ -20,7 +20,7 @@ from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, V
 from app.terminal.widgets.filtering_list import NOTHING_FOUND
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainArea, PlainInput
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.wallet.secret import Secret
 
 WIDTH: Final = 104
@@ -46,7 +46,7 @@ class NameDialog(Dialog):
             try:
                 take(values["name"])
             except ChainroomError as error:
-                raise Refused(str(error)) from None
+                raise Refused(describe_error(error)) from None
             return values["name"]
 
         super().__init__(Form(title=title, lead=lead, fields=[Field("name", "", value)], button=button, act=act))

@@ -22,7 +22,7 @@ from textual.widgets import Button, Input, Label, Select, Static, TextArea
 
 from app.base.commands import COMMANDS, GLOBAL, MENU, get_command, get_key
 from app.base.text import clean, list_offers
-from app.run.advice import explain_mistake
+from app.run.advice import explain_beside_field, explain_mistake
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.shell.presses import MOMENT_S, is_unread, read_time_s
 from app.terminal.shell.program import Program
@@ -257,8 +257,8 @@ class Form(VerticalScroll, can_focus=False):
             if field.check is not None:
                 field.check(self.read())
         except ChainroomError as error:
-            allowed = error.allowed if field.note and isinstance(error, InvalidInput) else ""  # the input is beside it
-            self.show_message(f"✖ it must be {allowed}" if allowed else f"✖ {explain_mistake(error)}", field=field)
+            problem = explain_beside_field(error) if field.note else explain_mistake(error)
+            self.show_message(f"✖ {problem}", field=field)
             return False
         self.show_message("", field=field)
         return True

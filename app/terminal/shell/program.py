@@ -50,7 +50,7 @@ from app.terminal.widgets.internals import (
 )
 from app.terminal.widgets.keys import link_keys
 from app.terminal.widgets.workers import start_worker
-from chain.errors import ChainroomError, InvalidReplay, RuleBroken
+from chain.errors import ChainroomError, InvalidReplay, RuleBroken, describe_error
 from chain.units import Address
 
 if TYPE_CHECKING:
@@ -489,7 +489,7 @@ class Program(BaseApp):
             try:
                 self.settings.change("theme", self.theme)
             except ChainroomError as error:
-                self.show_notice(f"The theme was not saved: {error}", "warning")
+                self.show_notice(f"The theme was not saved: {describe_error(error)}", "warning")
 
     def reduce_update(self, update: ChopsUpdate, *, is_synced: bool) -> Changes:
         """Write only the cells that have changed."""

@@ -21,7 +21,7 @@ from app.base.storage.errors import StorageError
 from app.base.storage.file_names import list_files
 from app.base.storage.paths import get_shipped_themes
 from app.base.storage.texts import read_text
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, describe_error
 from chain.schema import join_key
 from chain.toml_reader import TomlReader
 
@@ -154,7 +154,7 @@ def load_themes(folders: Iterable[Path] = (THEMES_FOLDER,), name: str = "") -> L
                 theme = parse_theme(text, path.name)
                 themes[theme.name] = theme
         except (InvalidTheme, StorageError) as error:
-            problems.append(f"theme {path.name} skipped: {error}")
+            problems.append(f"theme {path.name} skipped: {describe_error(error)}")
     return LoadedThemes(tuple(themes.values()), tuple(problems))
 
 

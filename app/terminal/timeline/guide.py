@@ -36,7 +36,7 @@ from app.timeline.tour import (
     find_scene,
     skip_to_coins,
 )
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.ledger.actions import Transfer
 from chain.units import COIN
 
@@ -296,4 +296,4 @@ class TourGuide:
             self._app.settings.change(name, value)
         except ChainroomError as error:
             self._app.settings.override(name, value)
-            self._app.show_notice(f"The tour's progress was not saved: {error}", "warning")
+            self._app.show_notice(f"The tour's progress was not saved: {describe_error(error)}", "warning")

@@ -26,7 +26,7 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import unlock
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.timeline.race import Race
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.ledger.transaction import SignedTransaction
 from chain.scenario import Scenario
 
@@ -76,7 +76,7 @@ def _find_problem(scenario: Scenario, protocol: str) -> str:
             "This network is too large for that protocol." if warn_of_memory(set_protocol(scenario, protocol)) else ""
         )
     except ChainroomError as error:
-        return str(error)
+        return describe_error(error)
 
 
 async def ask_protocol(app: WalletProgram) -> None:
@@ -105,7 +105,9 @@ async def replay_under(app: WalletProgram, protocol: str, *, is_tour: bool = Fal
     except _Cancelled:
         return
     except ChainroomError as error:
-        raise ChainroomError(f"The run can't be replayed under {find_presentation(protocol).title}: {error}") from None
+        raise ChainroomError(
+            f"The run can't be replayed under {find_presentation(protocol).title}: {describe_error(error)}"
+        ) from None
     finally:
         session.is_playing = was_playing
     app.action_go(app.get_view_name())  # open pages show blocks of this run

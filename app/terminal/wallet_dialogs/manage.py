@@ -191,7 +191,10 @@ def delete_wallet(app: WalletProgram) -> None:
 
     def delete(values: Values) -> None:
         if values["word"].lower() != DELETE_WORD:
-            raise InvalidInput("confirmation", values["word"], f"the word {DELETE_WORD}, or esc to keep the wallet")
+            sentence = f"Type the word {DELETE_WORD} to confirm, or press esc to keep the wallet."
+            raise InvalidInput(
+                "confirmation", values["word"], f"the word {DELETE_WORD}, or esc to keep the wallet", sentence=sentence
+            )
         wallets.delete_wallet(shown)
         app.show_notice(f"The {noun} is deleted.")
 

@@ -52,7 +52,7 @@ from app.views.wallet.multisig_proposals import (
 from app.views.wallet.payment_history import describe_other
 from app.views.wallet.payments import Draft, build_action
 from app.views.wallet.scheduled_payments import Scheduled
-from chain.errors import ChainroomError, InvalidTransaction
+from chain.errors import ChainroomError, InvalidTransaction, describe_error
 from chain.ledger.actions import Transfer
 from chain.ledger.multisig import Policy
 from chain.ledger.transaction import SignedTransaction
@@ -391,7 +391,7 @@ async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, pro
             elif choice in ("more", "file"):
                 proposal = await _ask_proposal(app, proposal, is_file=choice == "file") or proposal
         except ChainroomError as error:
-            problem = f"✖ {error}"
+            problem = f"✖ {describe_error(error)}"
 
 
 def _keep(app: WalletProgram, proposal: MultisigProposal) -> None:

@@ -22,7 +22,7 @@ from app.run.payments.tokens import list_tokens
 from app.views.explorer.pages import LISTS
 from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, describe_error
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.history import Record
 from chain.simulation.world import World
@@ -106,8 +106,7 @@ def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
         try:
             decode_address(query)
         except InvalidInput as error:
-            [mistake] = error.list_mistakes()
-            return f"{mistake.key}: {mistake.value} is not valid; allowed: {mistake.allowed}."
+            return describe_error(error)
     if _HASH.fullmatch(query):
         return f"No block or transaction whose hash begins or ends with {query} has been published by {moment}."
     return f"Nothing at {moment} matches “{query[:60]}”. You can search for {ALLOWED}."

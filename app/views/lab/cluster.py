@@ -44,7 +44,10 @@ def work_on_cluster(tasks: Iterable[T], work: Callable[[T], R], address: str) ->
     try:
         distributed: Any = import_module("distributed")
     except ImportError:
-        raise InvalidInput("--dask", address, "available only after pip install '.[cluster]'") from None
+        sentence = "Dask is not installed. Install it with pip install '.[cluster]'."
+        raise InvalidInput(
+            "--dask", address, "available only after pip install '.[cluster]'", sentence=sentence
+        ) from None
     with _silence_dask(), _connect(distributed, address) as client:
         try:
             yield from _Cluster(client, address).work_on(tasks, work)

@@ -75,7 +75,10 @@ class AddressBook:
                     if other.label.casefold() == contact.label.casefold():
                         raise NameTaken(other)
             if len(contacts) >= MAX_CONTACTS:
-                raise InvalidInput("address book", f"{len(contacts)} names", f"at most {MAX_CONTACTS}")
+                sentence = f"An address book can hold at most {MAX_CONTACTS} names."
+                raise InvalidInput(
+                    "address book", f"{len(contacts)} names", f"at most {MAX_CONTACTS}", sentence=sentence
+                )
             contacts.append(contact)
         return contact
 
@@ -90,7 +93,13 @@ class AddressBook:
         """Check that new addresses stay within the limit. Raises InvalidInput."""
         new = len(set(addresses) - {contact.address for contact in self.contacts})
         if new and len(self.contacts) + new > MAX_CONTACTS:
-            raise InvalidInput("address book", f"{len(self.contacts)} names plus {new} new", f"at most {MAX_CONTACTS}")
+            sentence = f"An address book can hold at most {MAX_CONTACTS} names."
+            raise InvalidInput(
+                "address book",
+                f"{len(self.contacts)} names plus {new} new",
+                f"at most {MAX_CONTACTS}",
+                sentence=sentence,
+            )
 
     def remove(self, contact: Contact) -> None:
         """Delete a contact. Raises StorageError, and ChainroomError if it has changed."""

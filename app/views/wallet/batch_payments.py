@@ -32,6 +32,7 @@ from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import MAX_TRANSFERS, Transfer
 from chain.ledger.parameters import LedgerParameters
 from chain.units import Address
+from chain.wording import end_sentence
 
 FindAddress = Callable[[str], Address]
 """Name or address → address; raises ChainroomError."""
@@ -191,8 +192,8 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
         except ChainroomError as error:
             is_first = heading is None and row is rows[0]
             may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.written)
-            advice = " (if this is a heading, begin it with #, or call a column “amount”)" if may_be_heading else ""
-            problems[row.line] = f"line {row.line}: {explain_mistake(error, 40)}{advice}"
+            advice = " If this is a heading, begin it with #, or call a column “amount”." if may_be_heading else ""
+            problems[row.line] = f"line {row.line}: {end_sentence(explain_mistake(error, 40))}{advice}"
     if problems:
         return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems))
     warnings += [*layout.warnings, *_warn_of_commas(rows, layout)]
@@ -348,10 +349,16 @@ def _read_row(
 ) -> Transfer:
     recipient, amount, memo = layout.pick(row)
     if len(row.cells) < 2 or not (_AMOUNT_START.match(amount) or _resolve(recipient, find_address)):
-        raise InvalidInput("payment", "", "a recipient and an amount are needed")  # it may be a password
+        sentence = "A payment needs a recipient and an amount."
+        raise InvalidInput(
+            "payment", "", "a recipient and an amount are needed", sentence=sentence
+        )  # it may be a password
     layout.check_cells(row)
     if has_commas and re.fullmatch(r"\d{1,3}\.\d{3}", amount):
-        raise InvalidInput("amount", amount, "unambiguous in a list with decimal commas: 1000 or 1,0")
+        sentence = "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
+        raise InvalidInput(
+            "amount", amount, "unambiguous in a list with decimal commas: 1000 or 1,0", sentence=sentence
+        )
     transfer = Transfer(find_address(recipient), read_amount(amount, ledger), memo)
     transfer.check(ledger)
     return transfer

@@ -18,7 +18,7 @@ from app.base.storage.accounts import JOINERS, LABEL_LIMIT, STRAY_JOINER, Wallet
 from app.base.storage.errors import StorageError
 from app.views.wallet.labels import LabelProblem, Record, format_labels, parse_labels
 from app.views.wallet.wallet import Wallets
-from chain.errors import InvalidAddress, InvalidInput
+from chain.errors import InvalidAddress, InvalidInput, describe_error
 from chain.units import Address
 from chain.wallet.address import decode_address, encode_address, is_address
 
@@ -89,7 +89,7 @@ def import_labels(wallets: Wallets, text: str) -> Imported:
             except InvalidAddress as error:
                 kept.append(record)
                 if record["type"] == "addr" and is_address(ref):  # not one of another blockchain
-                    problems.append(LabelProblem(f"'{label}'", f"kept, but not as a contact: {error}"))
+                    problems.append(LabelProblem(f"'{label}'", f"kept, but not as a contact: {describe_error(error)}"))
     wallets.address_book.check_room(addresses)
     wallets.labels.add(kept)
     wallets.address_book.name_all(addresses)
@@ -100,7 +100,7 @@ def import_labels(wallets: Wallets, text: str) -> Imported:
                 wallets.keystore.rename_account(account, label)
         except InvalidInput as error:
             renamed -= 1
-            problems.append(LabelProblem(f"account {account.number}", str(error)))
+            problems.append(LabelProblem(f"account {account.number}", describe_error(error)))
     wallets.reload()
     transactions = sum(record["type"] == "tx" and len(str(record["ref"])) == 64 for record in kept)
     return Imported(

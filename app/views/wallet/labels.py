@@ -17,7 +17,7 @@ from typing import Any, Final, NamedTuple
 from tinydb.table import Document
 
 from app.base.storage.database import FileKind, Notice, change_database, log_notice, read_entries
-from chain.errors import ChainroomError, InvalidInput
+from chain.errors import ChainroomError, InvalidInput, describe_error
 from chain.units import Hash
 
 LABELS: Final = FileKind("labels", format=1, begins_anew=True)
@@ -66,7 +66,7 @@ def parse_labels(text: str) -> ParsedLabels:
         try:
             record = _parse_line(line)
         except InvalidInput as error:
-            problems.append(LabelProblem(f"line {number}", str(error)))
+            problems.append(LabelProblem(f"line {number}", describe_error(error)))
             continue
         if len(str(record.get("label", ""))) > LABEL_LIMIT:
             problems.append(LabelProblem(f"line {number}", f"the label was cut to {LABEL_LIMIT} characters"))
@@ -88,7 +88,8 @@ def _parse_line(line: str) -> Record:
     except (ValueError, RecursionError):
         record = None
     if not isinstance(record, dict):  # not quoted: it could be a password file
-        raise InvalidInput("label", "another text", "one JSON object per line")
+        sentence = "Each line must be one JSON object."
+        raise InvalidInput("label", "another text", "one JSON object per line", sentence=sentence)
     for name in ("type", "ref"):
         if not isinstance(record.get(name), str) or not 0 < len(record[name]) <= _LONGEST_REF:
             raise InvalidInput(name, record.get(name), f"a string of 1 to {_LONGEST_REF} characters")
@@ -160,7 +161,7 @@ class LabelBook:
             try:
                 self.set_transaction_label(successor, label)
             except ChainroomError as error:
-                self._on_notice(f"The label stays with the earlier payment: {error}")
+                self._on_notice(f"The label stays with the earlier payment: {describe_error(error)}")
 
     def add(self, records: Iterable[Record]) -> None:
         """Merge records into those stored, field by field. Raises InvalidInput, StorageError."""

@@ -50,7 +50,8 @@ class MultisigProposal(NamedTuple):
 def build_proposal(transaction: Transaction, ledger: LedgerParameters) -> MultisigProposal:
     """Return an unsigned proposal. Raises InvalidInput if the account has no policy, InvalidTransaction."""
     if not isinstance(transaction.authority, Policy):
-        raise InvalidInput("account", "one key", "a multisig or time-locked account")
+        sentence = "This account has only one key. Choose a multisig or time-locked account."
+        raise InvalidInput("account", "one key", "a multisig or time-locked account", sentence=sentence)
     check_form(transaction, ledger)
     return MultisigProposal(transaction, transaction.authority, ledger)
 
@@ -75,7 +76,13 @@ def combine(proposals: Iterable[MultisigProposal]) -> MultisigProposal:
 def finish(proposal: MultisigProposal) -> SignedTransaction:
     """Return the signed transaction. Raises InvalidInput if signatures are missing."""
     if proposal.missing_count:
-        raise InvalidInput("signatures", len(proposal.signatures), f"{proposal.policy.threshold} of the policy's keys")
+        sentence = f"This payment needs signatures from {proposal.policy.threshold} of the account's keys, but it has {len(proposal.signatures)}."
+        raise InvalidInput(
+            "signatures",
+            len(proposal.signatures),
+            f"{proposal.policy.threshold} of the policy's keys",
+            sentence=sentence,
+        )
     return join_signatures(proposal.transaction, proposal.signatures)
 
 
@@ -146,7 +153,10 @@ def _parse_json(text: str) -> dict[str, Any]:
     except (ValueError, RecursionError):
         document = None
     if not isinstance(document, dict) or document.get("kind") != _KIND:
-        raise InvalidInput("proposal", "another text", "the full text of a partially signed payment, from { to }")
+        sentence = "Paste the full text of a partially signed payment, including its braces."
+        raise InvalidInput(
+            "proposal", "another text", "the full text of a partially signed payment, from { to }", sentence=sentence
+        )
     if document.get("format") != FORMAT:
         raise InvalidInput("format of the proposal", document.get("format"), f"{FORMAT}; a newer program wrote this")
     return document

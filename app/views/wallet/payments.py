@@ -12,11 +12,11 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from app.base.commands import name_key, name_keys
-from app.base.formatting import format_coins, parse_moment, to_sentence
+from app.base.formatting import format_coins, parse_moment
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import WalletLocked
 from app.base.text import clean
-from app.run.advice import get_advice
+from app.run.advice import describe_barred, get_advice
 from app.run.blocks.heads import get_node_head
 from app.run.blocks.movements import read_token_movement
 from app.run.payments.fee_estimates import FeeChoice, compute_fees, compute_signature_gas
@@ -35,7 +35,7 @@ from chain.contracts.abi import Abi
 from chain.contracts.evm.gas import MAX_TRANSACTION_GAS
 from chain.contracts.evm.message import Message, Result
 from chain.contracts.gas_estimate import estimate_gas
-from chain.errors import ChainroomError, InvalidInput, InvalidTransaction
+from chain.errors import ChainroomError, InvalidInput, InvalidTransaction, describe_error
 from chain.ledger.actions import Action, Batch, Call, Transfer
 from chain.ledger.fees import compute_intrinsic_gas, compute_replacement_fee
 from chain.ledger.multisig import get_address
@@ -198,7 +198,7 @@ class Payments:
         try:
             self.world.access.check_sender(account.address, head.height + 1)
         except InvalidTransaction as error:
-            return f"{to_sentence(error.message)} {get_advice(error.rule)}"
+            return f"{describe_barred(account.label)} {get_advice(error.rule)}"
         balance = self.compute_account(account.address).balance
         if balance.confirmed:
             return ""
@@ -442,7 +442,9 @@ class Payments:
             self._send_scheduled(entry)
         except ChainroomError as error:
             amount = entry.describe_amount(self.world.setup.ledger)
-            raise NotSent(f"The scheduled payment of {amount} failed and was removed: {error}") from error
+            raise NotSent(
+                f"The scheduled payment of {amount} failed and was removed: {describe_error(error)}"
+            ) from error
         return entry
 
     def _send_scheduled(self, entry: Scheduled) -> None:

@@ -108,7 +108,8 @@ class Schedule:
         if fee not in FEES:
             raise InvalidInput("fee", fee, ", ".join(FEES))
         if len(self.entries) >= MAX_SCHEDULED:
-            raise InvalidInput("scheduled payments", len(self.entries), f"at most {MAX_SCHEDULED}")
+            sentence = f"You can have at most {MAX_SCHEDULED} scheduled payments."
+            raise InvalidInput("scheduled payments", len(self.entries), f"at most {MAX_SCHEDULED}", sentence=sentence)
         entry = Scheduled(
             number=0, chain=chain, sender=sender, payments=payments, fee=fee, at_us=at_us, height=height, token=token
         )

@@ -498,7 +498,8 @@ class Wallets:
         found: dict[bytes, str] = {}
         for text in keys:
             if (key := self.find_key(text)) in found:
-                raise InvalidInput("keys", text, f"listed once; it is the same key as {found[key]}")
+                sentence = f"This is the same key as {found[key]}. List each key only once."
+                raise InvalidInput("keys", text, f"listed once; it is the same key as {found[key]}", sentence=sentence)
             found[key] = text
         return build_policy(threshold, tuple(found), not_before_us)
 

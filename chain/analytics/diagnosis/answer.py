@@ -15,6 +15,7 @@ from chain.errors import InvalidInput
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import TimeUs
+from chain.wording import describe_unknown_node
 
 TOO_EARLY: Final = "too-early"
 NOT_COVERED: Final = "not-covered"
@@ -86,7 +87,9 @@ def diagnose(simulation: Simulation, node: int | None = None, at_us: int | None 
     if node is None:
         node = _choose_node(world, time_us)
     if not 0 <= node < world.node_count:
-        raise InvalidInput("node", node, f"0 to {world.node_count - 1}")
+        raise InvalidInput(
+            "node", node, f"0 to {world.node_count - 1}", sentence=describe_unknown_node(node, world.node_count)
+        )
     rules = world.consensus.rules
     if type(rules) not in _PROTOCOLS:
         sentence = "The diagnosis covers only proof of work, proof of stake and Tendermint."

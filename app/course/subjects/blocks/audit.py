@@ -32,7 +32,10 @@ class Subject(BaseSubject, frozen=True):
         world = moment.world
         anchors = rewriting.list_anchors(world, moment.probe.begin_us)
         if not anchors:
-            raise InvalidInput("figure", "audit", "a hybrid network with an anchor in its public chain")
+            sentence = "This figure needs a hybrid network with an anchor in its public chain."
+            raise InvalidInput(
+                "figure", "audit", "a hybrid network with an anchor in its public chain", sentence=sentence
+            )
         branch = rewriting.list_newest(world, moment.probe.begin_us)
         signers = rewriting.list_accounts(world, range(world.node_count))
         copy = moment.remember("audited", lambda: rewriting.rewrite(world, branch, self.erased, signers))

@@ -144,7 +144,8 @@ def _list_branch(moment: Moment) -> list[BlockRecord]:
     """Return the newest blocks after genesis, lowest first."""
     head = moment.probe.head
     if not head.height:
-        raise InvalidInput("chain", "empty", "one with a block to edit")
+        sentence = "The chain has no block to edit yet."
+        raise InvalidInput("chain", "empty", "one with a block to edit", sentence=sentence)
     heights = range(1, head.height + 1)[-MAX_WAGONS:]
     return [head.get_ancestor(height) for height in heights]
 

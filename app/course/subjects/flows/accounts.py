@@ -47,7 +47,10 @@ class Subject(Plan, frozen=True):
         named = [(address, account) for address, account in found if address is not None]
         accounts = dict(named)
         if len(accounts) < len(named) or len({account.id for account in self.holders}) < len(self.holders):
-            raise InvalidInput("holders", ", ".join(account.label for account in self.holders), "each account once")
+            sentence = "Each account may appear only once."
+            raise InvalidInput(
+                "holders", ", ".join(account.label for account in self.holders), "each account once", sentence=sentence
+            )
         if self.since == "lesson":
             probe = probe._replace(since_us=probe.begin_us)
         return accounts, read_books(probe, find_asset(probe, self.token), list(accounts))

@@ -146,7 +146,8 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
     def _list_joined(self) -> list[frozenset[str]]:
         names = [party.name for party in self.cast]
         if len(set(names)) < len(names):
-            raise InvalidInput("cast", ", ".join(names), "each name once")
+            sentence = "Each name may appear only once."
+            raise InvalidInput("cast", ", ".join(names), "each name once", sentence=sentence)
         for arrow in self.arrows:
             if len({arrow.source, arrow.target} & {*names}) < 2:
                 raise InvalidInput("from and to", f"{arrow.source}, {arrow.target}", f"two of {', '.join(names)}")

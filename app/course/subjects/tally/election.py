@@ -77,7 +77,10 @@ class Subject(BaseSubject, frozen=True):
         """Return the candidates' coins, the largest first, and those who have a seat or would get one."""
         rules = moment.world.consensus.rules
         if not isinstance(rules, DelegatedRules) or rules.parameters.approvals != 1:
-            raise InvalidInput("figure", "election", "delegated proof of stake in which each candidate votes once")
+            sentence = "This figure needs delegated proof of stake in which each candidate votes once."
+            raise InvalidInput(
+                "figure", "election", "delegated proof of stake in which each candidate votes once", sentence=sentence
+            )
         state = moment.probe.head.state
         stakes = state.electorate.book.compute_stakes()
         validators = rules.keyring.validators

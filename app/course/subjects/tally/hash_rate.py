@@ -74,7 +74,8 @@ class Subject(BaseSubject, frozen=True):
         rates = planned if moment.shows_outcome else _keep_miners(before)
         total = sum(rates.values())
         if not total:
-            raise InvalidInput("figure", "hash_rate", "a run in which somebody mines")
+            sentence = "This figure needs a run in which somebody mines."
+            raise InvalidInput("figure", "hash_rate", "a run in which somebody mines", sentence=sentence)
         height = total / max(total, sum(before.values()))  # the columns shrink when miners leave
         made = Counter(int(record.origin) for record in moment.probe.iter_new_blocks() if not moment.is_open)
         segments = _stack("rate", rates, side, total / height)

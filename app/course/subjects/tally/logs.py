@@ -47,7 +47,8 @@ class Subject(BaseSubject, frozen=True):
         rules = probe.world.consensus.rules
         count = probe.world.node_count
         if not isinstance(rules, RaftRules) or count > MAX_SERVERS:
-            raise InvalidInput("figure", "logs", f"up to {MAX_SERVERS} servers under Raft")
+            sentence = f"This figure needs up to {MAX_SERVERS} servers under Raft."
+            raise InvalidInput("figure", "logs", f"up to {MAX_SERVERS} servers under Raft", sentence=sentence)
         links = probe.world.network.links
         down = probe.read_nodes(self.down)
         running = [node for node in range(count) if links.is_online(NodeId(node), probe.at_us) and node not in down]

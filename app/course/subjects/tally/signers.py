@@ -34,7 +34,8 @@ class Subject(BaseSubject, frozen=True):
 
     def build(self, moment: Moment) -> TallyFigure:
         if not isinstance(moment.world.consensus.rules, CliqueRules):
-            raise InvalidInput("figure", "signers", "a run under Clique")
+            sentence = "This figure needs a run under Clique."
+            raise InvalidInput("figure", "signers", "a run under Clique", sentence=sentence)
         own = set(map(int, moment.probe.read_nodes(self.yours)))
         at_start = _list_signers(moment.start)
         signers = _list_signers(moment.probe)

@@ -56,7 +56,8 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TallyFigure:
         state = moment.start.head.state
         if not isinstance(state, TendermintState):
-            raise InvalidInput("figure", "validators", "a run under Tendermint")
+            sentence = "This figure needs a run under Tendermint."
+            raise InvalidInput("figure", "validators", "a run under Tendermint", sentence=sentence)
         field = moment.get_input(self.pick)
         if not (field.takes_several and len(field.choices) <= MAX_MEMBERS):
             raise InvalidInput("pick", self.pick, f"an input for several of up to {MAX_MEMBERS} choices")

@@ -42,7 +42,8 @@ class Subject(BaseSubject, frozen=True):
         pairs = zip(true.names[0], true.amounts, strict=True)
         forged = build_tree([self.amount if name == self.leaf else amount for name, amount in pairs], self.leaf)
         if forged.amounts == true.amounts:
-            raise InvalidInput("amount", self.amount, "another one than the payment has")
+            sentence = "The amount must differ from that of the payment."
+            raise InvalidInput("amount", self.amount, "another one than the payment has", sentence=sentence)
         changed = true.path[: max(0, moment.read_number(self.count))]
         following = next((name for name in true.path if name not in changed), "")
         rows = (forged if changed else true).build_levels()

@@ -37,7 +37,7 @@ from chain.analytics.analysis import Analysis
 from chain.analytics.portfolio import read_allocation, read_portfolio
 from chain.analytics.tokens import rate_tokens
 from chain.analytics.view import BlockWindow
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.simulation.simulation import Simulation
 from chain.units import TimeUs
 
@@ -182,7 +182,7 @@ class PortfolioPage(Panels, RunScreen):
             self._holder = f"Holdings of {clean(account.label, 40)}"
             return describe_portfolio(read_portfolio(view, account.address))
         except ChainroomError as error:
-            return str(error)
+            return describe_error(error)
 
     @on(VirtualTable.RowChosen, "#portfolio-mixes")
     def show_frontier(self) -> None:

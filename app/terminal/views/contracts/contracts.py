@@ -53,7 +53,7 @@ from app.views.contracts.reader import Story
 from app.views.contracts.stories import build_story, find_application, find_story
 from chain.contracts.artifact import Artifact
 from chain.contracts.library import get_codes
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.ledger.block_run import runs_code
 from chain.ledger.parameters import LedgerParameters
 from chain.ledger.state import State
@@ -481,7 +481,9 @@ class ContractsView(Panels, View):
         try:
             write_own(table, name, value)
         except ChainroomError as error:
-            self.app.show_notice(f"{name} was not saved and will be lost when chainroom closes: {error}", "warning")
+            self.app.show_notice(
+                f"{name} was not saved and will be lost when chainroom closes: {describe_error(error)}", "warning"
+            )
 
     @work(exclusive=True, group="contracts-edit")
     async def action_load(self) -> None:

@@ -58,7 +58,7 @@ from app.views.contracts.linking import explain_missing, list_products
 from chain.contracts.abi import Abi, Function, Parameter
 from chain.contracts.abi_types import Elementary
 from chain.contracts.artifact import Artifact
-from chain.errors import ChainroomError, InvalidInput
+from chain.errors import ChainroomError, InvalidInput, describe_error
 from chain.ledger.actions import Call, Create
 from chain.simulation.commands import PublishContract, RequestCoins
 from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
@@ -128,7 +128,7 @@ class ContractDesk(ContractForm):
         try:
             await choose_sender(self.app, self._get_holders())
         except ChainroomError as error:
-            problem = str(error)
+            problem = describe_error(error)
         self._show_account()
         self.answer(problem, "bad")
 
@@ -242,7 +242,7 @@ class ContractDesk(ContractForm):
             tried = await run_in_turns(partial(trace_unsent, host, context, query, self._library))
             values = read_result(tried.trace.result, function, artifact.abi, self._get_holders())
         except ChainroomError as error:
-            self._report([str(error)], "bad", tried, later_s)
+            self._report([describe_error(error)], "bad", tried, later_s)
             return
         height = get_canonical(session.simulation.world, session.cursor_us).height
         texts = self._describe_values(function, values) or ["nothing"]
@@ -301,7 +301,7 @@ class ContractDesk(ContractForm):
                     for artifact in (own, *list_products(own, self._library.own.values())):
                         self.app.submit(PublishContract(self.app.payments.node, encode_json(artifact.to_json())))
         except ChainroomError as error:
-            self.answer(str(error), "bad")
+            self.answer(describe_error(error), "bad")
 
     async def _try(self, request: CallRequest, *, is_sent: bool = False) -> tuple[Create | Call, DryRun] | None:
         """Show the result of a dry run, and return it if the call would succeed now."""
@@ -331,7 +331,7 @@ class ContractDesk(ContractForm):
             work = partial(try_action, simulation, node, at_us, account, action, artifact.abi, self._library)
             trial = await run_in_turns(partial(work, later_s=later_s, holders=self._get_holders()))
         except ChainroomError as error:
-            self.answer(str(error), "bad")
+            self.answer(describe_error(error), "bad")
             return None
         if trial.problem:
             failed = "Not sent, because it would fail" if is_sent else "It would fail"

@@ -35,7 +35,7 @@ from app.views.contracts.solidity.sources import SourceOrigin
 from app.views.contracts.solidity.toolchain import get_toolchain
 from chain.contracts.artifact import list_contracts, read_artifact, read_artifacts
 from chain.contracts.compiler_output import MAX_BUILD_BYTES, load_document
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.ledger.parameters import LedgerParameters
 
 KEEP_EVERY_S: Final = 3.0
@@ -185,7 +185,7 @@ class ContractEditor(Modal[NewContract]):
                 self._area.focus()
             return
         except ChainroomError as error:
-            self._show_message(str(error))
+            self._show_message(describe_error(error))
             return
         if self._area.text != source:
             self._show_message(
@@ -243,7 +243,7 @@ class ArtifactDialog(Dialog):
         try:
             text = read_text(path, MAX_BUILD_BYTES)
         except (ChainroomError, ValueError) as error:
-            why = error.describe() if isinstance(error, StorageError) else error
+            why = error.describe() if isinstance(error, StorageError) else describe_error(error)
             raise Refused(f"This file was not read: {why}. Check the path, or paste the file's content.") from None
         suffix = next((suffix for suffix in (".vy", ".sol", ".json") if has_suffix(path.name, suffix)), path.suffix)
         name = remove_suffix(path.name, suffix)

@@ -45,7 +45,7 @@ from app.terminal.widgets.workers import start_worker
 from app.views.lab import scoreboard as present
 from app.views.lab.captions import describe_comparison
 from app.views.lab.experiments import COMPARE, EXPERIMENTS, Experiment, summarize_scores
-from chain.errors import ChainroomError, InvalidInput, InvalidScenario
+from chain.errors import ChainroomError, InvalidInput, InvalidScenario, describe_error
 from chain.lab.compare import Comparison
 from chain.lab.fault_plan import FaultStep, get_healed_number, plan_faults
 from chain.scenario import Scenario
@@ -252,11 +252,13 @@ class LabView(Panels, View):
             until_us = read_span(self.query_one(Input).value)
             scenario = session.simulation.scenario
             if not isinstance(scenario, Scenario):
-                raise InvalidScenario("run", "this one", "a run created from a scenario")
+                sentence = "This works only in a run that was created from a scenario."
+                raise InvalidScenario("run", "this one", "a run created from a scenario", sentence=sentence)
             if not self._chosen:
-                raise InvalidInput("protocols", "none", "one or more: select them with enter")
+                sentence = "Select at least one protocol with enter."
+                raise InvalidInput("protocols", "none", "one or more: select them with enter", sentence=sentence)
         except ChainroomError as error:
-            self._show_state(str(error))
+            self._show_state(describe_error(error))
             return
         chosen = tuple(self._chosen)
         seed = session.simulation.seed
@@ -283,7 +285,7 @@ class LabView(Panels, View):
                 await asyncio.sleep(PAUSE_S)
             self._take_scores(session, comparison, entries)
         except ChainroomError as error:
-            problem = str(error)
+            problem = describe_error(error)
         except MemoryError:
             problem = OUT_OF_MEMORY
         finally:

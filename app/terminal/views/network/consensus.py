@@ -44,7 +44,7 @@ from app.views.network.consensus import build_board, list_changes
 from app.views.network.tally import build_tally
 from chain.adversary.behaviours import BEHAVIOURS
 from chain.consensus.protocol_file import find_file_name
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.ledger.actions import Action
 from chain.trace.tracer import MAX_NODES, can_trace
 from chain.units import Address
@@ -291,7 +291,7 @@ class ConsensusPage(Panels, RunScreen):
         try:
             self._make(change, value)
         except ChainroomError as error:
-            self.app.show_notice(str(error), "warning")
+            self.app.show_notice(describe_error(error), "warning")
 
     def _make(self, change: NodeChange, value: str) -> None:
         """Submit a change's commands or ask the user to sign. Raises ChainroomError."""

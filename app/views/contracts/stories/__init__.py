@@ -23,7 +23,7 @@ from app.run.contracts.contracts import describe_data, get_interactions
 from app.views.contracts.reader import ContractReader, Milestone, Story
 from app.views.contracts.stories import consortium
 from chain.economy.application import Application, Deploy, PlannedCall
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.ledger.actions import Call
 from chain.simulation.anchoring import get_anchoring
 from chain.simulation.simulation import Simulation
@@ -104,7 +104,7 @@ def _compose(reader: ContractReader) -> Story:
         else:
             story = module.build_story(reader) if module is not None else _build_plain_story(reader)
     except ChainroomError as error:  # such as a price that has not been reported yet
-        story = Story(f"Not available yet: {error}")
+        story = Story(f"Not available yet: {describe_error(error)}")
     return story._replace(
         headline=to_sentence(story.headline),
         fields=(*_build_plan_fields(reader), *story.fields),
