@@ -35,8 +35,9 @@ import copyreg
 from collections.abc import Sequence
 from typing import Any, NamedTuple, Self
 
+from chain.wording import MAX_SHOWN as MAX_SHOWN  # noqa: PLC0414 (a released name)
 from chain.wording import end_sentence, name_subject, quote_key, quote_value, state_requirement
-from chain.wording import format_value as format_value  # noqa: PLC0414 (used with the errors)
+from chain.wording import format_value as format_value  # noqa: PLC0414 (a released name)
 
 
 class Mistake(NamedTuple):

@@ -21,12 +21,14 @@ _QUANTITY: Final = rf"{_NUMBER}( (bytes|characters|names|words|rates|claims))?"
 _NOT_NOUNS: Final = (
     "at|by|do|drag|edit|every|from|is|max|of|pick|public|spendable|spent|spin|stale|to|until|via|wh.*|x|y"
 )
-_PROSE: Final = r"\b(a|an|and|as|at|each|for|in|of|one|or|since|the|to|unless|which|with)\b(?!-)|[;:]"
+_PROSE: Final = r"\b(a|an|and|as|at|because|each|for|in|of|one|or|since|the|to|unless|whose|with|without)\b(?!-)|[;:]"
 _SUGGESTION: Final = r" \(did you mean (.+?)\?\)"
 _PHRASES: Final = (
     (r'^(-?[\d.]+|"\w+") to ([\d.]+|"\w+")$', r"between \1 and \2"),
     (r"^such as ", "something like "),
     (r"^up to ", "at most "),
+    (r"(^(at most|\d+ to) \d+ (printable )?characters$)", r"\1 long"),
+    (r"^words of the (\w+) list", r"in the \1 word list"),
     (r"\ba text\b", "text"),
     (r", each entry ", " in which each entry is "),
 )
@@ -66,6 +68,8 @@ def name_subject(thing: str) -> str:
     first = thing.partition(" ")[0]
     if not first or re.search(r"^-|[._\[]|[a-z][A-Z]", first) or re.fullmatch(_NOT_NOUNS, thing):
         return quote_key(thing)
+    if re.fullmatch(r"\w+ and \w+", thing):
+        return f"The combination of {' and '.join(map(quote_key, thing.split(' and ')))}"
     return thing.capitalize() if re.fullmatch(r"[a-z]+ \d+", thing) else f"The {thing}"
 
 

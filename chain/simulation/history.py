@@ -118,11 +118,14 @@ class History:
         self._hash = blake2b(digest_size=32, person=b"chainroom-run")
         self._noted: list[tuple[bytes, Spread | None]] = []  # not yet in the digest
 
-    def append(self, record: Record, evidence: bytes = b"") -> None:
-        """Add a record. ``evidence`` enters the digest but is stored elsewhere (arrival tables, command arguments)."""
+    def append(self, record: Record, evidence: bytes = b"", *, hashed: Record | None = None) -> None:
+        """Add a record. ``evidence`` enters the digest but is stored elsewhere (arrival tables, command arguments).
+
+        ``hashed`` enters the digest in place of the record, so that a message can be reworded.
+        """
         self._settle()
         self.records.append(record)
-        self._hash.update(encode((record, hashlib.blake2b(evidence, digest_size=32).digest())))
+        self._hash.update(encode((hashed or record, hashlib.blake2b(evidence, digest_size=32).digest())))
         digest = self._hash.digest()
         self.short_digests += digest[:SHORT_DIGEST_BYTES]
         if len(self.records) % ROLLING_EVERY == 0:

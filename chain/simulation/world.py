@@ -55,7 +55,7 @@ from chain.simulation.admission import begin_admission, is_active
 from chain.simulation.command_base import BaseCommand, get_node
 from chain.simulation.event_queue import ALL_NODES, LANE_SCENARIO, LANE_TIMER, ScheduledEvent
 from chain.simulation.fault_record import ActiveFault
-from chain.simulation.history import History
+from chain.simulation.history import History, Record
 from chain.simulation.messaging import (
     await_quorum,
     broadcast,
@@ -409,8 +409,9 @@ class World(WorldBase):
 
     def record_refusal(self, command: BaseCommand, error: RuleBroken) -> None:
         """Record a scenario's command that could not be applied."""
-        detail = f"{error.rule}: {error.recorded if isinstance(error, InputRefused) else error.message}"
-        self.record("refused-command", get_node(command), b"", detail, encode(command))
+        refusal = partial(Record, self.now_us, "refused-command", get_node(command), b"")
+        hashed = refusal(f"{error.rule}: {error.recorded}") if isinstance(error, InputRefused) else None
+        self.history.append(refusal(f"{error.rule}: {error.message}"), encode(command), hashed=hashed)
 
     # Arrivals and copies -----------------------------------------------------------------------------------------
 

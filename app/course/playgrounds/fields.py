@@ -14,6 +14,8 @@ class OutputLine(NamedTuple):
     label: str
     text: str
     tone: Tone = "text"
+    shown: str = ""
+    """What learners read in place of ``text``, which grading depends on."""
 
 
 def read_number(text: str, least: int, most: int) -> int:

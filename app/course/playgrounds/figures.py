@@ -134,7 +134,7 @@ _BUILDERS: Final[dict[str, Callable[[Values, Lines], Figure | None]]] = {
 
 def build_output(playground: Playground, values: Values) -> tuple[list[OutputLine], list[Figure]]:
     """Return the lines and the figure of a playground for its fields."""
-    output = playground.compute(values)
+    output = [line._replace(text=line.shown or line.text) for line in playground.compute(values)]
     lines = {line.label.strip(): line for line in output}
     figure = _BUILDERS[playground.key](values, lines) if playground.key in _BUILDERS else None
     return [line for line in output if line.label.strip() not in playground.drawn], [figure] if figure else []

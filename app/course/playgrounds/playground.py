@@ -25,7 +25,7 @@ from app.run.cache import per_world
 from chain.crypto.hashing import digest
 from chain.crypto.merkle import build_proof, compute_levels, verify_proof
 from chain.crypto.signatures import get_public_key
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, describe_error
 from chain.rules_version import RULES_VERSION
 from chain.wallet.address import compute_address, encode_address
 from chain.wallet.derivation import DEFAULT_PATH, derive_key
@@ -81,7 +81,7 @@ class Playground(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
                 return COMPUTES[self.key](values)
             return _COMPUTES[self.key](values)
         except ChainroomError as error:
-            return (OutputLine("problem", clean(str(error), 200), "bad"),)
+            return (OutputLine("problem", clean(str(error), 200), "bad", clean(describe_error(error), 200)),)
 
 
 def hash_text(text: str, rules_version: int = RULES_VERSION) -> bytes:

@@ -76,13 +76,10 @@ def combine(proposals: Iterable[MultisigProposal]) -> MultisigProposal:
 def finish(proposal: MultisigProposal) -> SignedTransaction:
     """Return the signed transaction. Raises InvalidInput if signatures are missing."""
     if proposal.missing_count:
-        sentence = f"This payment needs signatures from {proposal.policy.threshold} of the account's keys, but it has {len(proposal.signatures)}."
-        raise InvalidInput(
-            "signatures",
-            len(proposal.signatures),
-            f"{proposal.policy.threshold} of the policy's keys",
-            sentence=sentence,
-        )
+        needed = proposal.policy.threshold
+        count = len(proposal.signatures)
+        sentence = f"This payment needs signatures from {needed} of the account's keys, but it has {count}."
+        raise InvalidInput("signatures", count, f"{needed} of the policy's keys", sentence=sentence)
     return join_signatures(proposal.transaction, proposal.signatures)
 
 

@@ -77,7 +77,7 @@ def test_reports_signals_and_a_portfolio(
     assert "\nSIGNAL ON FEES " in text
     assert "\nrisk a minute: volatility " in text
     check_failure(chainroom("analyse", exchange, "--address", "cr1nobody"), "address")
-    check_failure(chainroom("analyse", exchange, "--signal", "fes"), "Try --signal fees")
+    check_failure(chainroom("analyse", exchange, "--signal", "fes"), "Did you mean --signal fees?")
 
 
 def test_begins_with_the_verdict_and_the_grades(chainroom: Chainroom, tmp_path: Path) -> None:
@@ -140,7 +140,7 @@ def test_rates_tokens_and_tests_portfolios(chainroom: Chainroom) -> None:
 
 
 def test_an_unknown_metric_is_refused_before_the_run(chainroom: Chainroom, check_failure: Callable[..., None]) -> None:
-    check_failure(chainroom("analyse", "classroom", "--metric", "mvvr"), "Try --metric mvrv")
+    check_failure(chainroom("analyse", "classroom", "--metric", "mvvr"), "Did you mean --metric mvrv?")
 
 
 def test_a_spreadsheet_reproduces_the_grades(chainroom: Chainroom) -> None:

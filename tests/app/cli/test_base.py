@@ -106,9 +106,12 @@ def test_prints_the_package_version() -> None:
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (["savs"], "There is no command 'savs'. Try: saves"),
+        (["savs"], "There is no command 'savs'. Did you mean 'saves'"),
         (["saves", "lst"], "There is no command 'lst'. Try: list; see 'chainroom saves --help'"),
-        (["wallet", "violet kettle 77"], "There is no command of this name. Try: create"),  # perhaps a password
+        (
+            ["wallet", "violet kettle 77"],
+            "There is no command of this name. Did you mean 'create'",
+        ),  # perhaps a password
         (["saves", "list", "--colour"], "see 'chainroom saves list --help'"),
         (["saves", "show"], "SAVE is missing. Example: chainroom saves show a-fork; see"),
         (["run", "quiet", "--seed", "-1"], "--seed"),
@@ -275,7 +278,7 @@ def test_rejects_a_file_as_the_saves_folder(
     file = tmp_path / "notes.txt"
     file.write_text("mine")
     for arguments in (["saves", "list"], ["run", "quiet", "--until", "1s", "--save", "one"]):
-        check_failure(chainroom(*arguments, "--saves", file), "notes.txt: is a file; saved runs need a folder")
+        check_failure(chainroom(*arguments, "--saves", file), "notes.txt is a file; saved runs need a folder")
 
 
 @pytest.mark.parametrize(

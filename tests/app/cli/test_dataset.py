@@ -37,5 +37,5 @@ def test_a_balanced_table_has_equally_many_runs_of_each_fault(chainroom: Chainro
 def test_keeps_an_existing_file(chainroom: Chainroom, check_failure: Callable[..., None], tmp_path: Path) -> None:
     table = tmp_path / "mine.csv"
     table.write_text("mine", encoding="utf-8")
-    check_failure(chainroom("lab", "dataset", "--csv", table), "exists already")
+    check_failure(chainroom("lab", "dataset", "--csv", table), "already exists")
     assert table.read_text("utf-8") == "mine"

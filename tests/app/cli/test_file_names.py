@@ -73,7 +73,7 @@ def test_names_that_become_equal_overwrite_nothing(chainroom: Chainroom, sent: P
 
 
 def test_a_typed_name_must_still_be_valid(chainroom: Chainroom, check_failure: CheckFailure, sent: Path) -> None:
-    check_failure(chainroom("saves", "import", sent, "--name", "run (1)"), "--name: 'run (1)' is not allowed")
+    check_failure(chainroom("saves", "import", sent, "--name", "run (1)"), "--name can't be 'run (1)'")
 
 
 @pytest.mark.parametrize("file_name", NAMES, ids=range(len(NAMES)))
@@ -100,7 +100,7 @@ def test_a_copied_save_never_takes_the_name_of_another(chainroom: Chainroom, hom
     (home / "saves" / "run (1).json").write_text("{")
     listed = list_own(chainroom)
     assert listed["run 1"] is None
-    assert "run (1).json: is cut off" in str(listed["run 1 2"])
+    assert "run (1).json is cut off" in str(listed["run 1 2"])
     chainroom("saves", "delete", "run (1)", "--yes")
     assert list_own(chainroom) == {"run 1": None}
 
@@ -136,7 +136,7 @@ def test_a_link_to_nothing_is_listed_and_deleted(
 ) -> None:
     (home / "saves" / "link.json").symlink_to(target)
     assert reason in str(list_own(chainroom)["link"])
-    assert "exists already" in chainroom("saves", "import", sent, "--name", "link").stderr
+    assert "already exists" in chainroom("saves", "import", sent, "--name", "link").stderr
     assert chainroom("saves", "delete", "link", "--yes").exit_code == 0
     assert os.listdir(home / "saves") == []
 
@@ -146,7 +146,7 @@ def test_a_wallet_that_cannot_be_read_is_named_and_deleted(chainroom: Chainroom,
     home.mkdir()
     (home / "wallet.json").write_text("{")
     (home / "wallet-2.json").symlink_to("gone.json")
-    assert "wallet.json: is cut off" in chainroom("wallet", "wallets").stderr
+    assert "wallet.json is cut off" in chainroom("wallet", "wallets").stderr
     assert chainroom("wallet", "wallets", "--delete", "Wallet 2", "--yes").exit_code == 0
     assert not (home / "wallet-2.json").is_symlink()
 
@@ -194,7 +194,7 @@ def test_the_list_of_lessons_names_the_files_that_it_cannot_read(chainroom: Chai
     assert [lesson["name"] for lesson in json.loads(listed.stdout) if not lesson["unit"]] == ["mine", "mine 2"]
     cut, old = listed.stderr.splitlines()
     assert "cut (1).toml" in cut
-    assert "old.toml: is not text" in old
+    assert "old.toml is not text" in old
 
 
 def test_a_protocol_file_of_any_name_is_loaded(chainroom: Chainroom, sent: Path) -> None:

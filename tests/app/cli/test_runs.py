@@ -95,14 +95,14 @@ def test_runs_a_scenario_file_by_path(chainroom: Chainroom, tmp_path: Path) -> N
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (["clasroom"], "There is no scenario 'clasroom'. Try classroom"),
-        (["./nowhere.toml"], "nowhere.toml: there is no such file"),
-        (["classroom", "--until", "soon"], "--until: 'soon' is not allowed"),
+        (["clasroom"], "There is no scenario 'clasroom'. Did you mean 'classroom'"),
+        (["./nowhere.toml"], "nowhere.toml doesn't exist"),
+        (["classroom", "--until", "soon"], "--until can't be 'soon'"),
         (["classroom", "--set", "network.nodes=0"], "network.nodes"),
         (["classroom", "--set", "network.nodse=3"], "nodse"),
         (["classroom", "--set", "nonsense"], "key.name=value"),
-        (["classroom", "--save", "../x"], "--save: '../x' is not allowed"),
-        (["classroom", "--save", "../x", "--force"], "--save: '../x' is not allowed"),
+        (["classroom", "--save", "../x"], "--save can't be '../x'"),
+        (["classroom", "--save", "../x", "--force"], "--save can't be '../x'"),
     ],
 )
 def test_rejects_an_invalid_run_in_one_line(
@@ -189,7 +189,7 @@ def test_cannot_verify_an_unknown_rules_version(chainroom: Chainroom, check_fail
     [
         (b"", "is empty"),
         (b'{"chainroom":{"1":{"kind":"save"', "is cut off after 32 bytes"),
-        (b"{}", "is not a file of chainroom"),
+        (b"{}", "is not a chainroom file"),
         (b'{"chainroom":{"1":{"kind":"save","format":7}}}', "has format 7, this chainroom reads up to 1"),
         (b'{"chainroom":{"1":{"kind":"save","format":1}},"run":{"1":{"format":"tetris"}}}', "not a chainroom run"),
         (b'{"chainroom":{"1":{"kind":"save","format":1}},"run":{"1":{"format":"chainroom-run"}}}', "is damaged"),
@@ -260,7 +260,7 @@ def test_reports_a_missing_save(
 ) -> None:
     target = [tmp_path / "x.json"] if command == ["export"] else []
     check_failure(chainroom("saves", *command, "nothing", *target), "nothing: there is no save of this name")
-    expected = "there is no such file" if command == ["show"] else "is not allowed"  # show takes a path too
+    expected = "doesn't exist" if command == ["show"] else "is not allowed"  # show takes a path too
     check_failure(chainroom("saves", *command, "../nowhere/x", *target), expected)
 
 

@@ -118,7 +118,7 @@ def test_every_option_without_a_value_is_named_with_a_good_example(chainroom: An
         for option in list_options(context):
             for name in option.opts:
                 result = chainroom(*context.command_path.split()[1:], name)
-                answer = re.fullmatch(rf"chainroom: {name} needs a value\. Example: (.+); see '.+'\n", result.stderr)
+                answer = re.fullmatch(rf"chainroom: {name} needs a value\. Example: (.+) \(see '.+'\)\n", result.stderr)
                 assert answer, result.output
                 assert result.exit_code == 2
                 shown, example = shlex.split(answer[1])
@@ -140,7 +140,7 @@ def test_every_option_with_a_bad_value_is_named_as_it_was_typed(
                 call = write_call(context, option, name)
                 result = chainroom(*call)
                 is_named = re.search(f"^chainroom: {name}[: ]", result.stderr, re.MULTILINE)
-                if not (result.exit_code and is_named and re.search("Example: |Try ", result.stderr)):
+                if not (result.exit_code and is_named and re.search("Example: |Try |Did you mean ", result.stderr)):
                     unhelpful.append(f"{shlex.join(call)}: {result.output[:200]}")
     assert not unhelpful, "\n".join(unhelpful)
 
@@ -155,44 +155,44 @@ def test_every_argument_has_an_example() -> None:
 @pytest.mark.parametrize(
     ("line", "answer", "code"),
     [
-        ("run quiet --until 10", "--until: '10' is not allowed. Try --until 10s or --until 10m", 1),
+        ("run quiet --until 10", "--until can't be '10'. Did you mean --until 10s or --until 10m?", 1),
         ("run quiet --seed 10 --save 10 --until=10", "--until: '10'", 1),
-        ("run quiet --until '1 hour 30min'", "Try --until '1h 30m'", 1),
-        ("lab futures quiet --at 2m --until 1m", "--until: '1m' is not allowed; allowed: more than --at 2m", 1),
-        ("run quiet --protocol pow", "--protocol: 'pow' is not allowed. Try --protocol proof-of-work", 1),
-        ("--consensus tendermnit run quiet", "Try --consensus tendermint", 1),
-        ("lab compare quiet --consensus pos,raft", "Try --consensus proof-of-stake,raft", 1),
-        ("run quiet --set consensus=raft", "Try --set consensus.protocol=raft", 1),
-        ("run quiet --set interval=5", "Try --set consensus.interval=5s or --set consensus.interval=5m", 1),
-        ("run quiet --set network.topology=rign", "Try --set network.topology=ring", 1),
+        ("run quiet --until '1 hour 30min'", "Did you mean --until '1h 30m'?", 1),
+        ("lab futures quiet --at 2m --until 1m", "--until can't be '1m'; allowed: more than --at 2m", 1),
+        ("run quiet --protocol pow", "--protocol can't be 'pow'. Did you mean --protocol proof-of-work?", 1),
+        ("--consensus tendermnit run quiet", "Did you mean --consensus tendermint?", 1),
+        ("lab compare quiet --consensus pos,raft", "Did you mean --consensus proof-of-stake,raft?", 1),
+        ("run quiet --set consensus=raft", "Did you mean --set consensus.protocol=raft?", 1),
+        ("run quiet --set interval=5", "Did you mean --set consensus.interval=5s or --set consensus.interval=5m?", 1),
+        ("run quiet --set network.topology=rign", "Did you mean --set network.topology=ring?", 1),
         ("run quiet --set network.nodes=many", "allowed: a whole number. Example: --set network.nodes=", 1),
         ("run quiet --set ledger.x=1", "--set: ledger.x: there is no such key; allowed: chain_id", 1),
-        ("lab sweep quiet --vary degree=2,3", "Try --vary network.degree=2,3", 1),
-        ("run quiet --fault 'partiton eurpe for 2'", "Try --fault '1m partition europe for 2m'", 1),
-        ("run quiet --nodes 3 --fault '1m stop n07'", "--fault: 'n07' is not allowed", 1),
+        ("lab sweep quiet --vary degree=2,3", "Did you mean --vary network.degree=2,3?", 1),
+        ("run quiet --fault 'partiton eurpe for 2'", "Did you mean --fault '1m partition europe for 2m'?", 1),
+        ("run quiet --nodes 3 --fault '1m stop n07'", "--fault can't be 'n07'", 1),
         ("run quiet --fault 5m stop", "--fault takes one value, so spaces need quotes", 2),
-        ("run quiet 10m", "Try --until 10m", 2),
-        ("run quiet --time 10m", "There is no option --time. Try --until", 2),
-        ("run quiet -seed 3", "There is no option -seed. Try --seed", 2),
-        ("-help", "There is no option -help. Try --help", 2),
+        ("run quiet 10m", "Did you mean --until 10m?", 2),
+        ("run quiet --time 10m", "There is no option --time. Did you mean --until?", 2),
+        ("run quiet -seed 3", "There is no option -seed. Did you mean --seed?", 2),
+        ("-help", "There is no option -help. Did you mean --help?", 2),
         ("run quiet \N{EM DASH}until 1m", "two hyphens", 2),
         ("run --scenario quiet", "Example: chainroom run classroom", 2),
         ("run", "SCENARIO is missing. Example: chainroom run classroom", 2),
         ("run help", "Try chainroom run --help", 1),
         ("run forks", "That is a lesson. Try chainroom lesson start forks", 1),
-        ("tell clasroom", "Try classroom", 1),
-        ("replay a_fork", "Try a-fork", 1),
-        ("lesson start unit-key", "Try unit-keys", 1),
-        ("lesson start 0", "Try your-first-payment", 1),
-        ("inspect genesys", "Try genesis", 1),
+        ("tell clasroom", "Did you mean 'classroom'", 1),
+        ("replay a_fork", "Did you mean 'a-fork'", 1),
+        ("lesson start unit-key", "Did you mean 'unit-keys'", 1),
+        ("lesson start 0", "Did you mean 'your-first-payment'", 1),
+        ("inspect genesys", "Did you mean 'genesis'", 1),
         ("classroom", "Try chainroom play classroom", 2),
-        ("sweep", "Try: lab sweep", 2),
-        ("help rnu", "Try: run", 2),
-        ("saves rm", "Try: delete", 2),
+        ("sweep", "Did you mean 'lab sweep'", 2),
+        ("help rnu", "Did you mean 'run'", 2),
+        ("saves rm", "Did you mean 'delete'", 2),
         ("lab attack eclipse", "Try chainroom lab attack run eclipse", 2),
-        ("lab attack double-spend --q 30%", "Try --q 0.3", 2),
-        ("lab attack double-spend --q 30", "--q: '30' is not allowed; allowed: 0 to 0.99. Example: --q 0.3", 1),
-        ("wallet create --language englsh", "Try --language english", 2),
+        ("lab attack double-spend --q 30%", "Did you mean --q 0.3?", 2),
+        ("lab attack double-spend --q 30", "--q can't be '30'; allowed: 0 to 0.99. Example: --q 0.3", 1),
+        ("wallet create --language englsh", "Did you mean --language english?", 2),
         ("wallet list --wallet Savings", "--wallet belongs before the command", 2),
     ],
 )
@@ -202,8 +202,8 @@ def test_says_what_to_type(shell: Any, check_failure: Any, line: str, answer: st
 
 def test_suggests_saves_of_the_given_folder_and_files_beside_a_missing_one(shell: Any, check_failure: Any) -> None:
     shell("run quiet --until 1s --save 'my story' --saves elsewhere")
-    check_failure(shell("replay my-story --saves elsewhere"), "Try 'my story'")
-    check_failure(shell("verify-proof 'elsewhere/my story.jsn'"), f"Try '{Path('elsewhere/my story.json')}'")
+    check_failure(shell("replay my-story --saves elsewhere"), "Did you mean 'my story'")
+    check_failure(shell("verify-proof 'elsewhere/my story.jsn'"), f"Did you mean '{Path('elsewhere/my story.json')}'")
     check_failure(shell("verify-proof 'elsewhere/my story.json'"), "my story.json: this file is not a proof")
 
 

@@ -125,7 +125,7 @@ def test_a_listener_pauses_acts_and_ends(tmp_path: Path) -> None:
     program.sendline("")
     program.expect("Paused: you can type an action. Press Enter to continue.")
     program.sendline("fly to the moon")
-    program.expect("'fly to the moon': it must be a fault")
+    program.expect("'fly to the moon'. It must be a fault")
     program.sendline("stop n03")
     program.expect("You switched off n03.")
     program.sendintr()

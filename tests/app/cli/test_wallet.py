@@ -213,7 +213,7 @@ def test_imports_an_exported_wallet(
 ) -> None:
     copy = tmp_path / "copy.json"
     assert chainroom("wallet", "export", copy).stdout == f"exported to {copy}\n"
-    check_failure(chainroom("wallet", "export", copy), "exists already")
+    check_failure(chainroom("wallet", "export", copy), "already exists")
     check_failure(chainroom("wallet", "import", copy), "A wallet already exists")
     (tmp_path / "junk.json").write_text("junk")
     check_failure(chainroom("wallet", "import", tmp_path / "junk.json", "--force"), "is not JSON")
@@ -236,7 +236,7 @@ def test_signed_message_verifies_and_a_changed_one_does_not(
     assert verified == {"valid": True, "address": restored, "message": "I owe you 5 CR\nMaya"}
     check_failure(chainroom("wallet", "verify", "-", stdin=armour.replace("5 CR", "9 CR")), "signature")
     check_failure(chainroom("wallet", "verify", "-", stdin="nothing"), "signed message")
-    check_failure(chainroom("wallet", "verify", tmp_path / "none"), "there is no such file")
+    check_failure(chainroom("wallet", "verify", tmp_path / "none"), "doesn't exist")
     check_failure(
         chainroom("wallet", "sign", "x", "--account", "7", "--password-stdin", stdin=PASSWORD), "account: '7'"
     )

@@ -151,8 +151,8 @@ def test_exports_and_imports_labels(
     exported = [json.loads(line) for line in (tmp_path / "out.jsonl").read_text().splitlines()]
     assert all(json.loads(line) in exported for line in PUBLISHED_LABELS.splitlines())
     assert do("labels", "export") == do("labels", "export", "-") == (tmp_path / "out.jsonl").read_text()
-    check_failure(chainroom("wallet", "labels", "import", tmp_path / "none"), "there is no such file")
-    check_failure(chainroom("wallet", "labels", "export", tmp_path / "out.jsonl"), "exists already")
+    check_failure(chainroom("wallet", "labels", "import", tmp_path / "none"), "doesn't exist")
+    check_failure(chainroom("wallet", "labels", "export", tmp_path / "out.jsonl"), "already exists")
     (tmp_path / "home" / "wallet.json").write_text("{")
     assert "labels of accounts are missing" in chainroom("wallet", "labels", "export").stderr
 

@@ -117,12 +117,12 @@ async def test_shows_an_error_at_its_field_and_focuses_it(start_still: Any) -> N
         field = get_control(app, "consensus.interval")
         field.value = "soon"
         await pilot.pause()
-        assert "✖ it must be a span of time" in app.get_text()
+        assert "✖ It must be a time with units" in app.get_text()
         await pilot.press("ctrl+s")
         assert app.focused is field
         field.value = "9s"
         await pilot.pause()
-        assert "it must be" not in app.get_text()
+        assert "It must be" not in app.get_text()
 
 
 async def test_says_which_scenario_allows_fewer_nodes(start_still: Any) -> None:

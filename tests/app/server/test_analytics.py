@@ -98,7 +98,7 @@ async def test_the_api_returns_the_results_of_the_analysis(host: SessionHost, as
     assert curve["blocks"] == [block.height for block in analysis.find_blocks("swaps")]
     for path in ("/analytics/swap", "/analytics?signals_on=swap"):
         refused = await reader.get(path)
-        assert (refused.status_code, "did you mean swaps?" in refused.json()["detail"]) == (422, True)
+        assert (refused.status_code, "Did you mean 'swaps'?" in refused.json()["detail"]) == (422, True)
     assert (await reader.get(f"/analytics/prices?interval_s={10**30}")).status_code == 422
 
 

@@ -475,7 +475,7 @@ async def test_teams_pay_to_cut_each_other_off(host: SessionHost, room: tuple[Cl
     teacher, ana, ben = room
     assert await ana.do("/class/me/strikes", text="partition @Ben for 1m") == 422
     unclear = await teacher.post(f"{API}/run/actions", json={"text": "attack bank"})
-    assert unclear.json()["detail"].startswith("Attack 'bank': it must be double-spend, selfish-mining")
+    assert unclear.json()["detail"].startswith("The attack can't be 'bank'. Choose double-spend, selfish-mining")
     assert await teacher.do("/run/actions", text="play-war-game teams=2 coins=5") == 201
     host.tick(0.0)
     strikes = {"partition @Ana Ruiz for 1m": 422, "partition n01 europe for 1m": 422, "partition @Ben for 3m": 422}

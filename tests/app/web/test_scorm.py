@@ -62,7 +62,7 @@ def test_refuses_more_progress_than_a_platform_can_keep(monkeypatch: pytest.Monk
         ("forks", "--site URL"),
         ("forks --site javascript:alert(1)", "the address of the browser version"),
         (f"mine.toml --site {SITE}", "give out links"),
-        (f"forks --site {SITE} --out mine.toml", "exists already"),
+        (f"forks --site {SITE} --out mine.toml", "already exists"),
     ],
 )
 def test_says_what_to_do_instead(arguments: str, advice: str) -> None:

@@ -242,10 +242,11 @@ def test_online_nodes_stay_connected(start: Start) -> None:
         assert len(set(simulation.world.network.get_groups()[online].tolist())) == 1
 
 
-@pytest.mark.parametrize(("rules_version", "key"), [(4, "place"), (5, "where")])
-def test_a_recorded_refusal_keeps_the_wording_of_its_rules_version(rules_version: int, key: str) -> None:
+@pytest.mark.parametrize(("rules_version", "digest"), [(4, "084d077730125766"), (5, "8b2c465a3e3e6b79")])
+def test_a_recorded_refusal_keeps_the_digest_of_its_rules_version(rules_version: int, digest: str) -> None:
     table = {"name": "refused", "title": "Refused", "event": [{"at": "1s", "command": "stop", "where": "n00-n01"}]}
     simulation = build(convert_scenario(table, rules_version), rules_version=rules_version)
     run(simulation, 2)
     (refusal,) = (record for record in simulation.history.records if record.kind == "refused-command")
-    assert refusal.detail.startswith(f"command/stop: {key}: 'n00-n01' is not allowed")
+    assert refusal.detail.startswith("command/stop: There is no place called 'n00-n01'")
+    assert simulation.compute_digest().startswith(digest)

@@ -110,7 +110,7 @@ def test_full_disk_changes_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPat
 
 def test_new_file_never_replaces_one(tmp_path: Path) -> None:
     write_new(tmp_path / "file", b"one")
-    with pytest.raises(ExistingFile, match="exists already"):
+    with pytest.raises(ExistingFile, match="already exists"):
         write_new(tmp_path / "file", b"two")
     assert (tmp_path / "file").read_bytes() == b"one"
     assert get_names(tmp_path) == ["file"]

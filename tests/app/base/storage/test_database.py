@@ -110,9 +110,9 @@ DAMAGES = {
     "truncated at a comma": (b'{"chainroom":{},', "is cut off after 16 bytes"),
     "noise": (b"\x80\x02\x03noise", r"is not text \(byte 0 of 8\)"),
     "text": (b"dear diary, today nothing happened", r"is not JSON \(at character 0\)"),
-    "foreign": (b'{"name": "package", "version": "1.0"}', "is not a file of chainroom"),
-    "list": (b"[1, 2, 3]", "is not a file of chainroom"),
-    "header is no table": (b'{"chainroom": 7}', "is not a file of chainroom"),
+    "foreign": (b'{"name": "package", "version": "1.0"}', "is not a chainroom file"),
+    "list": (b"[1, 2, 3]", "is not a chainroom file"),
+    "header is no table": (b'{"chainroom": 7}', "is not a chainroom file"),
     "other kind": (b'{"chainroom":{"1":{"kind":"stuff","format":1}}}', "is a 'stuff' file of chainroom, not a things"),
     "no version": (b'{"chainroom":{"1":{"kind":"things"}}}', "has the format 'None'"),
     "boolean version": (b'{"chainroom":{"1":{"kind":"things","format":true}}}', "has the format 'True'"),
@@ -142,7 +142,7 @@ def test_reports_a_damaged_file_without_a_backup_and_keeps_it(tmp_path: Path, na
     content, message = DAMAGES[name]
     path = tmp_path / "things.json"
     path.write_bytes(content)
-    with pytest.raises(DamagedFile, match=rf"things\.json: ({message}).*; the file was left as it is"):
+    with pytest.raises(DamagedFile, match=rf"things\.json ({message}).*; the file was left as it is"):
         read_database(path, THINGS)
     with pytest.raises(DamagedFile, match=message):
         add(path, 1)

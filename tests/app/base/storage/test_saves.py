@@ -170,7 +170,7 @@ def test_export_and_import_do_not_overwrite_by_default(saves: Saves, tmp_path: P
     [
         (b"", DamagedFile, "is empty"),
         (b'{"chainroom":{"1":', DamagedFile, "is cut off after 18 bytes"),
-        (b'{"hello": "world"}', DamagedFile, "is not a file of chainroom"),
+        (b'{"hello": "world"}', DamagedFile, "is not a chainroom file"),
         (write_tables({}, FileKind("wallet", 1)), DamagedFile, "is a 'wallet' file of chainroom, not a save"),
         (write_tables({}, SAVE), DamagedFile, "contains no run"),
         (write_tables({"run": {"1": RUN}}, FileKind("save", 99)), NewerFile, "has format 99"),
@@ -209,7 +209,7 @@ def test_never_writes_a_save_that_it_cannot_read(saves: Saves, monkeypatch: pyte
 
 
 def test_reports_a_missing_import_file(saves: Saves, tmp_path: Path) -> None:
-    with pytest.raises(MissingFile, match="there is no such file"):
+    with pytest.raises(MissingFile, match="doesn't exist"):
         import_save(saves, tmp_path / "nothing.json")
 
 

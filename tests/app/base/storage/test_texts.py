@@ -39,7 +39,7 @@ def test_a_path_is_found_as_terminals_paste_it(tmp_path: Path) -> None:
     for typed in (str(path), f" '{path}' ", f'"{path}"', f"{escaped} ", path.as_uri(), f" {path}\n"):
         assert find_path(typed) == path, typed
         assert read_text(typed, 100) == "here"
-    with pytest.raises(MissingFile, match="there is no such file"):
+    with pytest.raises(MissingFile, match="doesn't exist"):
         read_text(tmp_path / "other", 100)
 
 

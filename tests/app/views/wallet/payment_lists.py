@@ -155,7 +155,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Name, Amount, Memo\nBakery, 2,50 rent": Refused(2, "2,50 could be one number"),
     "Bakery": Refused(1, "a recipient and an amount are needed"),
     "Nobody, 1": Refused(1, "Nobody has this name"),
-    "Bakery, none": Refused(1, "amount 'none': it must be a positive number of coins with at most 9 decimals"),
+    "Bakery, none": Refused(1, "The amount must be a positive number of coins with at most 9 decimals"),
     "Bakery, 0": Refused(1, "the amount is 0"),
     "Bakery, 1, a\u202eb": Refused(1, "the memo has U+202E at position 1, a control character"),
     "Bakery, 2,5, lunch": Refused(1, "2,5 could be one number"),
@@ -163,10 +163,10 @@ LISTS: dict[str, Paid | Refused] = {
     "Bakery, 1,000.50 CR, rent": Refused(1, "1,000.50 could be one number"),
     "Bakery, 1.000,50": Refused(1, "1.000,50 could be one number"),
     "Bakery;1.000;rent": Refused(
-        1, "amount '1.000': it must be unambiguous in a list with decimal commas: 1000 or 1,0"
+        1, "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
     ),
     "Bakery\t2,5\nBakery\t1.000": Refused(
-        2, "amount '1.000': it must be unambiguous in a list with decimal commas: 1000 or 1,0"
+        2, "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
     ),
     "to,memo,price,total\nBakery,rent,1,2": Refused(1, "“price” and “total” could both be the amounts"),
     "a,amount,b,c\nBakery,1,x,y": Refused(1, "no column is named for the recipients"),
@@ -175,10 +175,10 @@ LISTS: dict[str, Paid | Refused] = {
     "to,amount,email\nBakery,2,5,a@b.org": Refused(2, "2,5 could be one number"),
     "Bakry,2\nto,amount\nBakery,2": Refused(1, "above the heading in line 2"),
     "Bakry,2,total\nBakery,2": Refused(1, "Nobody has this name"),
-    "Bakery, 1\nBakery, x": Refused(2, "amount 'x': it must be a positive number of coins with at most 9 decimals"),
-    "Bakry,,rent\nBakery,2\nBakery,3": Refused(1, "if this is a heading, begin it with #"),
-    "Bakry,two,rent\nBakery,2\nBakery,3": Refused(1, "if this is a heading, begin it with #"),
-    "Mpokeaji,Kiasi\nBakery,2\nBakery,3": Refused(1, "if this is a heading, begin it with #"),
+    "Bakery, 1\nBakery, x": Refused(2, "The amount must be a positive number of coins with at most 9 decimals"),
+    "Bakry,,rent\nBakery,2\nBakery,3": Refused(1, "If this is a heading, begin it with #"),
+    "Bakry,two,rent\nBakery,2\nBakery,3": Refused(1, "If this is a heading, begin it with #"),
+    "Mpokeaji,Kiasi\nBakery,2\nBakery,3": Refused(1, "If this is a heading, begin it with #"),
     "Omar, 2,50 rent": Refused(1, "2,50 could be one number"),
     "Omar,1,000 rent": Refused(1, "1,000 could be one number"),
     "Omar,2,5": Refused(1, "2,5 could be one number"),
@@ -196,7 +196,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Name,Wallet,Amount\nOmar,Savings,2": Refused(1, "“Name” and “Wallet” could both be the recipients"),
     "Books,Omar,5\nMemo,Name,Amount\nRent,Omar,7": Refused(1, "above the heading in line 2"),
     "Omar; 2,5\nOmar; 1.000": Refused(
-        2, "amount '1.000': it must be unambiguous in a list with decimal commas: 1000 or 1,0"
+        2, "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
     ),
     "my secret password": Refused(1, "a recipient and an amount are needed"),
 }

@@ -224,7 +224,7 @@ async def test_custom_weights_change_the_grades(start_still: Start) -> None:
         assert "power_nakamoto = " in area.text
         area.text = "blokcs = {}"
         await pilot.press("f2")
-        assert "did you mean blocks?" in app.get_text()
+        assert "Did you mean 'blocks'?" in app.get_text()
         area.text = 'BlkCnt = {grade = "long [b]", weight = 1, worst = 0, best = 1}'
         await pilot.press("f2")
         await pilot.pause()

@@ -124,7 +124,7 @@ async def test_exports_a_proof_from_a_page_by_keyboard(
         await press(app, pilot, "x")
         app.screen.query_one(Input).value = str(target)
         await press(app, pilot, "enter")
-        assert "exists already" in get_text(app), "a file is never overwritten"
+        assert "already exists" in get_text(app), "a file is never overwritten"
         await press(app, pilot, "escape", "escape", "escape")
         assert app.screen is app.home
 

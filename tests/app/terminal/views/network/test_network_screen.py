@@ -171,7 +171,7 @@ async def test_time_controls_work_on_the_node_page(start_still: Any) -> None:
 async def test_a_fault_is_validated_while_typing(start_still: Any) -> None:
     async with start_still((80, 24)) as (app, pilot):
         await pilot.press("f", *"stop captain for 1m")
-        assert "where 'captain': it must be n00 to n11" in " ".join(app.get_text().split())
+        assert "There is no place called 'captain'. Use a node" in " ".join(app.get_text().split())
         await pilot.press("enter")
         assert "stop captain" in app.get_text(), "the text is kept"
 

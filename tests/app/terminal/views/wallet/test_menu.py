@@ -186,7 +186,7 @@ async def test_an_account_is_renamed_hidden_and_shown_again(home: Path, size: tu
         await choose(player, "rename_account")
         await player.expect(Dialog)
         await fill(player, "x" * 41)
-        await player.see("it must be 1 to", "40 printable characters")
+        await player.see("must be 1 to", "40 printable characters")
         await fill(player, "Maya [/x] 2")
         await player.home_again()
         assert wallets.accounts[0].label == "Maya [/x] 2"
@@ -266,7 +266,7 @@ async def test_changes_the_password_and_exports_and_imports_the_key_file(home: P
         await choose(player, "import_key_file")
         await player.expect(Dialog)
         await fill(player, str(home / "nothing.json"))
-        await player.see("there is no such file")
+        await player.see("doesn't exist")
         await fill(player, str(copy))
         await player.home_again()
         assert wallets.keystore.path.name == "wallet-2.json"
@@ -695,10 +695,10 @@ async def test_a_payment_link_is_pasted_and_shown(home: Path) -> None:
         await player.see("A taller window shows the code.")
         dialog.query_one("#memo", Input).value = ""
         dialog.query_one("#label", Input).value = "half \ud800"
-        await player.see("U+D800", "it must be whole")
+        await player.see("U+D800", "must be whole")
         dialog.query_one("#label", Input).value = ""
         dialog.query_one("#amount", Input).value = "none"
-        await player.see("amount 'none': it must be a")
+        await player.see("The amount must be a")
         await player.press("escape")
         await player.home_again()
         assert PHRASE not in player.text

@@ -208,12 +208,12 @@ async def test_reports_invalid_input_while_typing(home: Path) -> None:
                 address[:-1] + ("q" if address[-1] != "q" else "p"),
                 "1",
                 "",
-                "this address has a typo; if only one character is wrong, it is character",
+                "This address has a typo; if only one character is wrong, it is character",
             ),
-            ("cr1qqq", "1", "", "this address has 6 characters; a complete one has 42 characters"),
+            ("cr1qqq", "1", "", "This address has 6 characters, but a complete one has 42"),
             ("Omar", "1,000", "", "Do you mean 1000 or 1?"),
             ("Omar", "5 GLD", "", "This account has no GLD to pay with."),
-            ("cr1qy0m2…ctm5", "1", "", "this address is shortened"),
+            ("cr1qy0m2…ctm5", "1", "", "This address is shortened"),
             ("Omar", "1.0000000001", "", "at most 9 decimals"),
             ("Omar", "0", "", "greater than zero"),
             ("Omar", "1000", "", "You can spend 100"),
@@ -682,7 +682,7 @@ async def test_reports_damaged_files_and_keeps_them_beside_new_ones(home: Path) 
     async with play_with_coins(home, (120, 36), views=()) as player:
         await player.press("5")
         for name in names:
-            (text,) = (notice for notice in player.app.notices if f"{name}.json: is cut off" in notice)
+            (text,) = (notice for notice in player.app.notices if f"{name}.json is cut off" in notice)
             assert "restore the file from a copy" in text
         player.app.clear_notifications()
         await player.press("3", "k")
