@@ -348,6 +348,8 @@ class Conversion:
             header = re.sub(r"\[\d+\]", "", key)
             problem = "is missing" if value is MISSING else "must be a list of tables"
             return f"{problem}. Write [[{header}]], with double brackets, before each entry."
+        if key == "nodes" and isinstance(inner, types.StructType) and isinstance(value, int):
+            return "is the name of a table. To set the number of nodes, use network.nodes."
         if name == "command" and len(commands := _get_names(inner)) > MAX_LISTED:
             return _explain_command(value, given, commands)
         if value == UNPARSED and allowed == SPANS:

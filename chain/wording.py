@@ -17,7 +17,7 @@ TYPED_SPANS: Final = "numbers with a unit, such as 250ms, 30m, 1h30m, 7d"
 
 # Not compiled here, since valid input doesn't need them.
 _NUMBER: Final = r"-?[0-9]{1,40}(\.[0-9]{1,40})?"
-_QUANTITY: Final = rf"{_NUMBER}( (bytes|characters|names|words|rates|claims))?"
+_QUANTITY: Final = rf"{_NUMBER}( (bytes|characters( after 0x)?|names|words|rates|claims))?"
 _NOT_NOUNS: Final = (
     "at|by|do|drag|edit|every|from|is|max|of|pick|public|spendable|spent|spin|stale|to|until|via|wh.*|x|y"
 )
@@ -30,6 +30,7 @@ _PHRASES: Final = (
     (r"(^(at most|\d+ to) \d+ (printable )?characters$)", r"\1 long"),
     (r"^words of the (\w+) list", r"in the \1 word list"),
     (r"\ba text\b", "text"),
+    (r" with ((?:at \w+ |\d+ to )?\d+) letter(s?)\b", r" (\1 character\2)"),
     (r", each entry ", " in which each entry is "),
 )
 """How the short forms in ``allowed`` read after “must be”."""
@@ -44,6 +45,8 @@ def format_value(value: object) -> str:
 
 def quote_value(value: object) -> str:
     """Return a value as a sentence has it: a text in quotes, a quantity without, and nothing for an empty text."""
+    if isinstance(value, tuple | list):
+        return format_value(list(value))
     shown = format_value(value)
     return shown if not shown or re.fullmatch(_QUANTITY, shown) else f"'{shown}'"
 

@@ -299,7 +299,7 @@ class Keystore:
 
     def _check_present(self) -> None:
         if not self.exists():
-            raise MissingFile(f"there is no wallet yet; create one with '{name_program()} wallet create'", self.path)
+            raise MissingFile(f"There is no wallet yet. Create one with '{name_program()} wallet create'.")
 
     def _check_absent(self) -> None:
         if self.exists():

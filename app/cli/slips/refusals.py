@@ -13,6 +13,7 @@ from app.cli.slips.typed import Given, TypedLine, name_parameter
 from app.cli.slips.values import correct_file
 from chain.errors import (
     ChainroomError,
+    ExplainedMistake,
     InvalidInput,
     InvalidMnemonic,
     InvalidScenario,
@@ -88,6 +89,8 @@ def _fit_to_option(given: Given, mistake: Mistake) -> Mistake:
         return mistake
     if isinstance(mistake.value, float) and _is_same(given.typed, mistake.value):  # 30, not 30.0
         return mistake._replace(value=given.typed)
+    if isinstance(mistake, ExplainedMistake) and given.parameter.metavar not in SETTINGS:
+        return mistake
     is_about_key = given.parameter.metavar in SETTINGS and not _is_same(given.typed, mistake.value)
     is_plain = given.parameter.name in SHORT_FOR or _is_same(given.typed, mistake.value) or mistake.key == given.option
     return mistake if is_plain and not is_about_key else Mistake("", mistake.describe())

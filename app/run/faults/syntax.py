@@ -21,6 +21,7 @@ from chain.simulation.fault_base import find_active, get_parameters
 from chain.simulation.faults import check_fault, get_name
 from chain.simulation.world import World
 from chain.units import DAY, HOUR, MILLISECOND, MINUTE, NEVER, SECOND, Span, TimeUs, parse_span
+from chain.wording import format_value, offer_choices
 
 _SPAN: Final = r"-?(?:\d+(?:\.\d+)?(?:us|ms|s|m|h|d))+"
 _NUMBER: Final = r"(\d{1,9})"
@@ -34,7 +35,8 @@ def parse_fault(text: str) -> c.AnyFault:
     head, _, duration = f" {text.lower()} ".partition(" for ")
     name, *words = head.split() or [""]
     if name not in c.FAULTS:
-        raise InvalidInput("fault", text, _ALLOWED)
+        sentence = f"There is no fault called '{format_value(name)}'. {offer_choices(name, [*c.FAULTS])}"
+        raise InvalidInput("fault", text, _ALLOWED, sentence=sentence)
     kind = c.FAULTS[name]
     values: dict[str, Any] = {}
     location = []

@@ -107,10 +107,10 @@ def test_prints_the_package_version() -> None:
     ("arguments", "message"),
     [
         (["savs"], "There is no command 'savs'. Did you mean 'saves'"),
-        (["saves", "lst"], "There is no command 'lst'. Try: list; see 'chainroom saves --help'"),
+        (["saves", "lst"], "There is no command 'lst'. Did you mean 'list'? (see 'chainroom saves --help')"),
         (
             ["wallet", "violet kettle 77"],
-            "There is no command of this name. Did you mean 'create'",
+            "There is no such command. Choose create",
         ),  # perhaps a password
         (["saves", "list", "--colour"], "see 'chainroom saves list --help'"),
         (["saves", "show"], "SAVE is missing. Example: chainroom saves show a-fork; see"),
@@ -268,7 +268,7 @@ def test_tolerates_closed_streams_and_never_reuses_their_descriptors(tmp_path: P
     script = f"{command} run quiet --until 1s --save one <&- >&- 2>&-; echo $?; {command} wallet list <&-; echo $?"
     result = subprocess.run(script, shell=True, capture_output=True, text=True, check=False)
     assert result.stdout == "0\n1\n"
-    assert "there is no wallet yet" in result.stderr
+    assert "There is no wallet yet" in result.stderr
     assert json.loads((tmp_path / "saves" / "one.json").read_text())
 
 

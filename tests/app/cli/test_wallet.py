@@ -204,7 +204,7 @@ def test_every_command_reports_a_missing_wallet(
         ["export", "--show-words"],
         ["import", "--watch", "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l"],
     ):
-        check_failure(chainroom("wallet", *arguments), "there is no wallet yet; create one with '")
+        check_failure(chainroom("wallet", *arguments), "There is no wallet yet. Create one with '")
     assert not home.exists()
 
 

@@ -125,8 +125,8 @@ DAMAGES = {
         "has a broken document 'x' in the table 'numbers'",
     ),
     "deep": (b"[" * 200_000, "is nested too deeply|is cut off"),
-    "long number": (b'{"a":' + b"9" * 10_000 + b"}", "holds a number that is not allowed"),
-    "nan": (b'{"a":NaN}', "holds a number that is not allowed"),
+    "long number": (b'{"a":' + b"9" * 10_000 + b"}", "contains an invalid number"),
+    "nan": (b'{"a":NaN}', "contains an invalid number"),
 }
 
 
@@ -418,7 +418,7 @@ def test_reports_a_lock_held_by_another_writer(tmp_path: Path) -> None:
     path = tmp_path / "things.json"
     with (
         lock_file(path),
-        pytest.raises(StorageBusy, match=r"things\.json: in use by another chainroom for more than 0\.05 seconds"),
+        pytest.raises(StorageBusy, match=r"things\.json is in use by another chainroom for more than 0\.05 seconds"),
         change_database(path, THINGS, timeout_s=0.05),
     ):
         pass

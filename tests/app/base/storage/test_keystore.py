@@ -232,7 +232,7 @@ def test_every_method_reports_a_missing_wallet(keystore: Keystore, tmp_path: Pat
         lambda: keystore.export(tmp_path / "copy.json"),
     ]
     for attempt in attempts:
-        with pytest.raises(MissingFile, match="there is no wallet yet"):
+        with pytest.raises(MissingFile, match="There is no wallet yet"):
             attempt()
     assert list(tmp_path.iterdir()) == []
 

@@ -76,7 +76,7 @@ def test_lists_damaged_saves_and_skips_unrelated_files(saves: Saves) -> None:
 
 def test_does_not_overwrite_a_save_by_default(saves: Saves) -> None:
     saves.write("one", RUN)
-    with pytest.raises(ExistingFile, match="exists already; it was not overwritten"):
+    with pytest.raises(ExistingFile, match="already exists"):
         saves.write("one", {"seed": 9})
     assert saves.read("one") == RUN
     saves.write("one", {"seed": 9}, overwrite=True)
@@ -101,7 +101,7 @@ def test_shipped_run_cannot_be_deleted(saves: Saves) -> None:
 
 def test_reports_a_missing_save(saves: Saves) -> None:
     for call in (saves.read, saves.delete, saves.get_entry):
-        with pytest.raises(MissingFile, match=r"nothing: there is no save of this name in .*own"):
+        with pytest.raises(MissingFile, match=r"There is no save called 'nothing'"):
             call("nothing")
 
 
@@ -226,6 +226,6 @@ def test_a_deeply_nested_run_is_rejected_or_stored_intact(saves: Saves, tmp_path
 
 
 def test_rejects_an_export_into_a_missing_directory(saves: Saves, tmp_path: Path) -> None:
-    with pytest.raises(StorageError, match="cannot be written: No such file or directory; nothing was changed"):
+    with pytest.raises(StorageError, match="cannot be written because the folder .* doesn't exist"):
         saves.export("first-fork", tmp_path / "nowhere" / "x.json")
     assert sorted(os.listdir(tmp_path)) == ["shipped"]

@@ -83,12 +83,12 @@ def test_a_theme_needs_only_name_and_three_colours() -> None:
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("name = ", "line 1: name: this can't be read"),
-        (GOOD + 'colour = "red"', "colour: there is no such key"),
-        (GOOD.replace("mine", "Mine!"), "name: 'Mine!'"),
+        ("name = ", "line 1: 'name' must be"),
+        (GOOD + 'colour = "red"', "'colour' is not a known key"),
+        (GOOD.replace("mine", "Mine!"), "'name' can't be 'Mine!'"),
         (GOOD.replace("mine", "nord"), "Textual's own"),
-        (GOOD.replace("#f5b942", "amber-ish"), "primary: 'amber-ish' is not allowed; allowed: a colour"),
-        (GOOD.replace('background = "#000000"', ""), "background: this key is missing"),
+        (GOOD.replace("#f5b942", "amber-ish"), "'primary' can't be 'amber-ish'. It must be a colour"),
+        (GOOD.replace('background = "#000000"', ""), "'background' is missing"),
         (GOOD + "dark = 1", "true or false"),
         (GOOD + "text_alpha = 7", "from 0 to 1"),
         (GOOD + "variables = 3", "a table"),

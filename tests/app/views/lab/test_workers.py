@@ -29,7 +29,7 @@ def test_worker_processes_give_the_same_rows_as_the_main_process(
     trials = build()
     rows = sorted(work_on(trials, run_trial), key=lambda row: (row["network.degree"], row["seed"]))
     assert rows == [run_trial(trial) for trial in trials]
-    with pytest.raises(InvalidScenario, match=r"network\.nodes: '0' is not allowed"):
+    with pytest.raises(InvalidScenario, match=r"network\.nodes must be between 1 and 20000"):
         list(work_on([trials[0]._replace(settings=(("network.nodes", "0"),))], run_trial))
 
 

@@ -1,0 +1,39 @@
+"""Errors are displayed as sentences, while their text for programs stays the same."""
+
+import pickle
+
+import pytest
+
+from chain.errors import InvalidInput, describe_error
+from chain.wording import SPANS
+
+MANY = ", ".join(f"name{number}" for number in range(50))
+
+
+@pytest.mark.parametrize(
+    ("thing", "value", "allowed", "message"),
+    [
+        ("network.nodes", 0, "1 to 20000", "network.nodes must be between 1 and 20000, not 0."),
+        ("amount", "", "more than 0", "The amount must be more than 0."),
+        ("weights", "x", "numbers, such as 2 1", "The weights can't be 'x'. They must be numbers, such as 2 1."),
+        ("address", "x", "one that exists", "The address can't be 'x'. It must be one that exists."),
+        ("to", "x", "a name", "'to' must be a name, not 'x'."),
+        ("fee", "fsat", "slow, fast", "The fee can't be 'fsat'. Did you mean 'fast'?"),
+        ("fee", "x", "one of slow, normal, fast", "The fee can't be 'x'. Choose slow, normal or fast."),
+        ("seal", "x", "Clique, whose keys exist", "The seal can't be 'x'. It must be Clique, whose keys exist."),
+        ("interval", 4, SPANS, "The interval needs a unit, such as 4s or 4m."),
+        ("network.regions", ("x",), "NA, EU", "network.regions can't be ['x']. Choose NA or EU."),
+    ],
+)
+def test_describes_an_invalid_value(thing: str, value: object, allowed: str, message: str) -> None:
+    assert describe_error(InvalidInput(thing, value, allowed)) == message
+
+
+def test_offers_only_the_closest_of_many_choices() -> None:
+    assert describe_error(InvalidInput("lesson", "x7", MANY)).count("name") == 5
+
+
+def test_a_sentence_changes_only_what_is_displayed() -> None:
+    error = pickle.loads(pickle.dumps(InvalidInput("node", 8, "0 to 7", sentence="There is no node 8.")))
+    assert describe_error(error) == "There is no node 8."
+    assert str(error) == str(InvalidInput("node", 8, "0 to 7"))
