@@ -132,7 +132,7 @@ def _describe_given(value: object, spelling: str | None, info: types.Type) -> st
         return "such a long number" if isinstance(value, int) else format_value(str(value))
     match _unwrap(info):
         case types.StrType(max_length=int(longest)) if len(spelling) > longest:
-            return f"a text with {len(spelling)} letters"
+            return f"{len(spelling)} characters long"
         case types.VarTupleType() | types.TupleType() | types.DictType() | types.StructType() if isinstance(value, str):
             return f"the text '{format_value(value)}'"
     return quote_value(spelling)

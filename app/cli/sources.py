@@ -128,7 +128,7 @@ def find_scenario(source: str) -> Path:
     name = source.removesuffix(SCENARIO_SUFFIX)
     if name in names:
         return get_shipped_scenarios() / f"{name}{SCENARIO_SUFFIX}"
-    advice = f"Run '{name_program()} scenario list' to see the scenarios, or give the path of a .toml file."
+    advice = "Run 'chainroom scenario list' to see the scenarios, or give the path of a .toml file."
     fact = f"There is no scenario '{source}'" if name == source else f"Can't find the file {source}"
     raise UnknownName(source, fact, advice)
 

@@ -1,6 +1,7 @@
 """Scenarios: TOML that describes a run. Errors name the key, the value and what is allowed."""
 
 import contextlib
+import re
 from importlib.resources import files
 
 import pytest
@@ -183,7 +184,7 @@ def test_settings_do_not_mutate_the_original_scenario() -> None:
 
 @pytest.mark.parametrize("setting", ["network.nodes", "=5", "a..b=5", "", ".=1"])
 def test_a_setting_needs_a_key_and_a_value(setting: str) -> None:
-    assert explain(setting).endswith("allowed: key.name=value, such as network.nodes=40")
+    assert explain(setting).endswith("key=value, such as network.nodes=40.")
 
 
 def test_rejects_a_setting_nested_under_a_plain_value() -> None:
@@ -192,68 +193,64 @@ def test_rejects_a_setting_nested_under_a_plain_value() -> None:
 
 # What is refused ---------------------------------------------------------------------------------------------------
 
-COMMANDS = "submit-transaction, request-coins, take-node"
-SPANS = 'a span of time in quotes, such as "250ms", "30m", "1h30m", "7d"'
-
 
 @pytest.mark.parametrize(
     ("setting", "message"),
     [
         # unknown keys, with a suggestion
-        ("network.nods=4", "network.nods: there is no such key (did you mean nodes?); allowed: nodes, topology"),
-        ("netwrk.nodes=4", "(did you mean network?)"),
-        ("consensus.intervall=10s", "(did you mean interval?)"),
-        ("node=[{indx=1}]", "node[0].indx: there is no such key (did you mean index?); allowed: index, hash_rate"),
+        ("network.nods=4", "network.nods is not a known key. Did you mean 'nodes'?"),
+        ("netwrk.nodes=4", "'netwrk' is not a known key. Did you mean 'network'?"),
+        ("consensus.intervall=10s", "consensus.intervall is not a known key. Did you mean 'interval'?"),
+        ("node=[{indx=1}]", "node[0].indx is not a known key. Did you mean 'index'?"),
         # types
-        ("network.nodes=four", "network.nodes: 'four' is not allowed; allowed: a whole number"),
-        ("network.nodes=4.5", "network.nodes: '4.5' is not allowed; allowed: a whole number"),
-        ("network.nodes=true", "network.nodes: true is not allowed; allowed: a whole number"),
-        ("network.nodes=", "network.nodes: '' is not allowed; allowed: a whole number"),
-        ("network.nodes=1979-05-27", "allowed: a whole number"),
-        ("network.compact_blocks=1", "network.compact_blocks: '1' is not allowed; allowed: true or false"),
-        ("title=[5]", "title: a list with 1 entry is not allowed; allowed: a text in quotes"),
-        ("network=5", "network: '5' is not allowed; allowed: a table with the keys nodes, topology"),
-        ("consensus=5", "consensus: '5' is not allowed; allowed: a table"),
-        ("network.regions=5", "network.regions: '5' is not allowed; allowed: a list, each entry a text in quotes"),
-        ("network.edges=[[0, 1, 2]]", "network.edges[0]: a list with 3 entries is not allowed; allowed: a list of 2"),
-        ("network.edges=[[0, 'one']]", "network.edges[0][1]: 'one' is not allowed; allowed: a whole number"),
+        ("network.nodes=four", "network.nodes must be a whole number, not 'four'."),
+        ("network.nodes=4.5", 'network.nodes must be a whole number, not 4.5.'),
+        ("network.nodes=true", 'network.nodes must be a whole number, not true.'),
+        ("network.nodes=", 'network.nodes must be a whole number.'),
+        ("network.nodes=1979-05-27", 'network.nodes must be a whole number, not 1979-05-27.'),
+        ("network.compact_blocks=1", 'network.compact_blocks must be true or false, not 1.'),
+        ("title=[5]", "'title' must be text, not a list with 1 entry."),
+        ("network=5", "'network' can't be 5. It must be a table with the keys nodes, topology, degree, degrees,"),
+        ("consensus=5", "'consensus' must be a table, not 5."),
+        ("network.regions=5", "network.regions can't be 5. It must be a list in which each entry is text."),
+        ("network.edges=[[0, 1, 2]]", "network.edges[0] can't be a list with 3 entries. It must be a list of 2: a"),
+        ("network.edges=[[0, 'one']]", "network.edges[0][1] must be a whole number, not 'one'."),
         # ranges
-        ("network.nodes=0", "network.nodes: '0' is not allowed; allowed: 1 to 20000"),
-        ("ledger.gas_limit=5", "ledger.gas_limit: '5' is not allowed; allowed: a whole number from 21000 to 10"),
-        ("nodes.hash_rates_per_s=[1, -3]", "nodes.hash_rates_per_s[1]: '-3' is not allowed; allowed: a whole number"),
-        ("traffic.rate_per_s=nan", "traffic.rate_per_s: 'nan' is not allowed; allowed: a number from 0 to 10000"),
-        ("traffic.rate_per_s=inf", "traffic.rate_per_s: 'inf' is not allowed; allowed: a number from 0 to 10000"),
-        ("view.speed=0", "view.speed: '0' is not allowed; allowed: a number from 0.1 to 10000"),
-        ("seed=-1", "seed: '-1' is not allowed; allowed: a whole number from 0 to"),
-        ("node=[{index=10}]", "node[0].index: '10' is not allowed; allowed: 0 to 9"),
-        ("node=[{index=-1}]", "node[0].index: '-1' is not allowed; allowed: a whole number of at least 0"),
-        ("nodes.hash_rates_per_s=[1,1,1,1,1,1,1,1,1,1,1]", "nodes.hash_rates_per_s: '11 rates' is not allowed"),
+        ("network.nodes=0", 'network.nodes must be between 1 and 20000, not 0.'),
+        ("ledger.gas_limit=5", 'ledger.gas_limit must be a whole number from 21000 to 1000000000000, not 5.'),
+        ("nodes.hash_rates_per_s=[1, -3]", 'nodes.hash_rates_per_s[1] must be a whole number from 0 to'),
+        ("traffic.rate_per_s=nan", "traffic.rate_per_s must be a number from 0 to 10000, not 'nan'."),
+        ("traffic.rate_per_s=inf", "traffic.rate_per_s must be a number from 0 to 10000, not 'inf'."),
+        ("view.speed=0", 'view.speed must be a number from 0.1 to 10000, not 0.'),
+        ("seed=-1", "'seed' must be a whole number from 0 to 9223372036854775807, not -1."),
+        ("node=[{index=10}]", 'node[0].index: There is no node 10. The nodes are numbered from 0 to 9.'),
+        ("node=[{index=-1}]", 'node[0].index must be a whole number of at least 0, not -1.'),
+        ("nodes.hash_rates_per_s=[1,1,1,1,1,1,1,1,1,1,1]", "nodes.hash_rates_per_s can't be 11 rates. It must be"),
         # choices
-        ("network.relay=pull", "network.relay: 'pull' is not allowed; allowed: announce, push"),
-        ("network.relay=anounce", "(did you mean announce?)"),
-        ("consensus.mining=lazy", "consensus.mining: 'lazy' is not allowed; allowed: automatic, manual"),
-        ("consensus.protocol=proof-of-wrok", "(did you mean proof-of-work?)"),
-        ("consensus.protocol=5", "consensus.protocol: '5' is not allowed; allowed: "),
-        ("consensus.protocol=[]", "consensus.protocol: a list with 0 entries is not allowed; allowed: "),
+        ("network.relay=pull", "network.relay can't be 'pull'. Choose announce or push."),
+        ("network.relay=anounce", "network.relay can't be 'anounce'. Did you mean 'announce'?"),
+        ("consensus.mining=lazy", "consensus.mining can't be 'lazy'. Choose automatic or manual."),
+        ("consensus.protocol=proof-of-wrok", "consensus.protocol can't be 'proof-of-wrok'. Did you mean"),
+        ("consensus.protocol=5", "consensus.protocol can't be 5. Choose delegated-proof-of-stake, ghost,"),
+        ("consensus.protocol=[]", "consensus.protocol can't be a list with 0 entries. Choose"),
         # spans
-        ("until=5", f"until: '5' is not allowed; allowed: {SPANS}"),
-        ("consensus.interval=10", f"consensus.interval: '10' is not allowed; allowed: {SPANS}"),
-        ("consensus.interval=10 parsecs", f"consensus.interval: '10 parsecs' is not allowed; allowed: {SPANS}"),
-        ("until=-5s", f"until: '-5s' is not allowed; allowed: {SPANS}"),
+        ("until=5", "'until' needs a unit, such as 5s or 5m."),
+        ("consensus.interval=10", 'consensus.interval needs a unit, such as 10s or 10m.'),
+        ("consensus.interval=10 parsecs", "consensus.interval can't be '10 parsecs'. It must be a time with"),
+        ("until=-5s", "'until' can't be '-5s'. It must be a time with units, such as 30s, 3m or 1h30m."),
         # events, as people write them
-        ("event=5", "event: '5' is not allowed; allowed: a list"),
-        ("event=[5]", "event[0]: '5' is not allowed; allowed: a table with the keys at, command"),
-        ("event=[{at='1s'}]", f"event[0].command: this key is missing; allowed: {COMMANDS}"),
-        ("event=[{at='1s', command='mine-bloc', node=0}]", f"'mine-bloc' is not allowed; allowed: {COMMANDS}"),
-        ("event=[{at='1s', command='mine-bloc', node=0}]", "(did you mean mine-block?)"),
-        ("event=[{at='1s', command={command='heal'}}]", "event[0].command: a table is not allowed"),
-        ("event=[{command='heal'}]", f"event[0].at: this key is missing; allowed: {SPANS}"),
-        ("event=[{at=1, command='heal'}]", f"event[0].at: '1' is not allowed; allowed: {SPANS}"),
-        ("event=[{at='1s', command='mine-block'}]", "event[0].node: this key is missing; allowed: a whole"),
-        ("event=[{at='1s', command='mine-block', node='a'}]", "event[0].node: 'a' is not allowed; allowed: a whole"),
-        ("event=[{at='1s', command='mine-block', nod=0}]", "event[0].nod: there is no such key (did you mean node?)"),
-        ("event=[{at='1s', command='cut-link', node=0, other=10}]", "event[0].other: '10' is not allowed; allowed: 0"),
-        ("event=[{at='1s', command='request-coins', node=0, address='?', amount=1}]", "event[0].address: '?' is not"),
+        ("event=5", "'event' can't be 5. It must be a list in which each entry is a table with the keys at,"),
+        ("event=[5]", "event[0] can't be 5. It must be a table with the keys at, command."),
+        ("event=[{at='1s'}]", 'event[0].command is missing. Write a line such as command = "partition". The'),
+        ("event=[{at='1s', command='mine-bloc', node=0}]", "event[0].command can't be 'mine-bloc'. Did you mean"),
+        ("event=[{at='1s', command={command='heal'}}]", "event[0].command can't be a table. Of the 51 choices,"),
+        ("event=[{command='heal'}]", 'event[0].at is missing. Set it to a time with units, such as 30s, 3m or'),
+        ("event=[{at=1, command='heal'}]", 'event[0].at needs a unit, such as 1s or 1m.'),
+        ("event=[{at='1s', command='mine-block'}]", 'event[0].node is missing. Set it to a whole number.'),
+        ("event=[{at='1s', command='mine-block', node='a'}]", "event[0].node must be a whole number, not 'a'."),
+        ("event=[{at='1s', command='mine-block', nod=0}]", "event[0].nod is not a known key. Did you mean 'node'?"),
+        ("event=[{at='1s', command='cut-link', node=0, other=10}]", 'event[0].other: There is no node 10. The'),
+        ("event=[{at='1s', command='request-coins', node=0, address='?', amount=1}]", "event[0].address can't be"),
     ],
 )  # fmt: skip
 def test_reports_an_invalid_value_with_its_key_and_the_allowed_values(setting: str, message: str) -> None:
@@ -286,7 +283,7 @@ def test_rejects_excessively_nested_tables(key: str) -> None:
 
 
 def test_rejects_a_key_that_is_not_a_text() -> None:
-    with pytest.raises(InvalidScenario, match="there is no such key"):
+    with pytest.raises(InvalidScenario, match="is not a known key"):
         convert_scenario({"name": "any", "consensus": {1: 2}})
 
 
@@ -343,12 +340,12 @@ def test_reports_the_mistakes_of_all_tables_at_once() -> None:
     """
     with pytest.raises(InvalidScenario) as caught:
         load_scenario(text, "mine")
-    assert [line.split(": ")[:2] for line in str(caught.value).splitlines()] == [
-        ["scenario mine, line 1", "seed"],
-        ["scenario mine, line 3", "consensus.interval"],
-        ["scenario mine, line 7", "event[0].node"],
-        ["scenario mine, line 11", "public.network.year"],
-        ["scenario mine, line 12", "public.network.delay_us"],
+    assert [re.match(r"(.+?): '?([^' :]+)", line).groups() for line in str(caught.value).splitlines()] == [
+        ("scenario mine, line 1", "seed"),
+        ("scenario mine, line 3", "consensus.interval"),
+        ("scenario mine, line 7", "event[0].node"),
+        ("scenario mine, line 11", "public.network.year"),
+        ("scenario mine, line 12", "public.network.delay_us"),
     ]
     assert len(explain("seed=x", "nothing", "view.speed=0").splitlines()) == 3
 

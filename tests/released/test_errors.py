@@ -49,7 +49,7 @@ def test_an_unknown_setting_is_the_value_and_the_key_of_its_mistake(settings: li
     assert (error.thing, error.value) == ("key", "network.nodez")
     assert error.allowed.endswith("(did you mean nodes?)")
     assert [(mistake.key, mistake.value) for mistake in error.list_mistakes()] == [("network.nodez", "nodez")]
-    assert str(error).startswith("network.nodez: there is no such key")
+    assert str(error).startswith("network.nodez is not a known key")
 
 
 def test_a_number_in_quotes_is_not_blamed_for_another_mistake() -> None:

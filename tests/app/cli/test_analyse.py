@@ -178,8 +178,8 @@ def test_custom_weights_define_custom_grades(
     for text, problem in (
         ("", "one line for each metric"),
         (f"{line}\n{line.replace('BlkCnt', 'blocks')}", "line 2: blocks: there is already a line"),
-        ("blocks = ", "line 1: blocks: this can't be read"),
-        ("blokcs = {}", "did you mean blocks?"),
+        ("blocks = ", "line 1: 'blocks' must be"),
+        ("blokcs = {}", "Did you mean 'blocks'?"),
         ('blocks = {grade = "a", weight = 0, worst = 0, best = 1}', "blocks.weight: '0'"),
         ('blocks = {grade = "a", weight = 1, worst = 1, best = 1}', "it must differ from worst"),
     ):

@@ -98,7 +98,7 @@ def test_a_table_never_mixes_scenarios_and_equal_sweeps_are_equal_files(
     ("arguments", "message"),
     [
         (["--vary", "network.degree=2"], "a new file, or one from the same sweep"),
-        (["--vary", "network.degree=x"], "network.degree: 'x' is not allowed"),
+        (["--vary", "network.degree=x"], "network.degree must be a whole number"),
         (["--plot", "blocks"], "two of scenario"),
     ],
 )

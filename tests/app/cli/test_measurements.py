@@ -150,7 +150,7 @@ def test_selfish_mining_reports_chain_growth(chainroom: Chainroom, check_failure
     assert found["expected"] == pytest.approx(0.41603, abs=1e-5)
     assert found["growth"]["expected"] == pytest.approx(0.75178, abs=1e-5)
     assert "it pays off above 25 %" in chainroom(*arguments).stdout
-    check_failure(chainroom("lab", "attack", "selfish-mining", "--gamma", "2"), "--gamma can't be '2'")
+    check_failure(chainroom("lab", "attack", "selfish-mining", "--gamma", "2"), "--gamma must be")
 
 
 def test_compares_a_custom_strategy_with_selfish_mining(

@@ -101,8 +101,8 @@ def test_runs_a_scenario_file_by_path(chainroom: Chainroom, tmp_path: Path) -> N
         (["classroom", "--set", "network.nodes=0"], "network.nodes"),
         (["classroom", "--set", "network.nodse=3"], "nodse"),
         (["classroom", "--set", "nonsense"], "key.name=value"),
-        (["classroom", "--save", "../x"], "--save can't be '../x'"),
-        (["classroom", "--save", "../x", "--force"], "--save can't be '../x'"),
+        (["classroom", "--save", "../x"], "--save: A save's name can't contain '/'"),
+        (["classroom", "--save", "../x", "--force"], "--save: A save's name can't contain '/'"),
     ],
 )
 def test_rejects_an_invalid_run_in_one_line(
@@ -259,8 +259,8 @@ def test_reports_a_missing_save(
     chainroom: Chainroom, check_failure: CheckFailure, tmp_path: Path, command: list[str]
 ) -> None:
     target = [tmp_path / "x.json"] if command == ["export"] else []
-    check_failure(chainroom("saves", *command, "nothing", *target), "nothing: there is no save of this name")
-    expected = "doesn't exist" if command == ["show"] else "is not allowed"  # show takes a path too
+    check_failure(chainroom("saves", *command, "nothing", *target), "There is no save called 'nothing'")
+    expected = "doesn't exist" if command == ["show"] else "can't contain"  # show takes a path too
     check_failure(chainroom("saves", *command, "../nowhere/x", *target), expected)
 
 
@@ -291,11 +291,11 @@ def test_scenario_is_shown_as_written_or_with_every_key(chainroom: Chainroom) ->
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (b"[network", "this can't be read"),
+        (b"[network", "can't be read"),
         (b"[network]\nnodes = 0\n", "network.nodes"),
         (b"[netwrok]\nnodes = 3\n", "netwrok"),
         (b"title = '\xff'", "is not text in UTF-8"),
-        (b"title = " + b"[" * 5000, "this can't be read"),
+        (b"title = " + b"[" * 5000, "can't be read"),
     ],
 )
 def test_reports_an_invalid_scenario_without_printing_its_text(

@@ -163,6 +163,7 @@ def test_every_argument_has_an_example() -> None:
         ("--consensus tendermnit run quiet", "Did you mean --consensus tendermint?", 1),
         ("lab compare quiet --consensus pos,raft", "Did you mean --consensus proof-of-stake,raft?", 1),
         ("run quiet --set consensus=raft", "Did you mean --set consensus.protocol=raft?", 1),
+        ("run quiet --set network.nodez=3", "Did you mean --set network.nodes=3?", 1),
         ("run quiet --set interval=5", "Did you mean --set consensus.interval=5s or --set consensus.interval=5m?", 1),
         ("run quiet --set network.topology=rign", "Did you mean --set network.topology=ring?", 1),
         ("run quiet --set network.nodes=many", "allowed: a whole number. Example: --set network.nodes=", 1),
@@ -171,7 +172,7 @@ def test_every_argument_has_an_example() -> None:
         ("run quiet --fault 'partiton eurpe for 2'", "Did you mean --fault '1m partition europe for 2m'?", 1),
         ("run quiet --nodes 3 --fault '1m stop n07'", "--fault can't be 'n07'", 1),
         ("run quiet --fault 5m stop", "--fault takes one value, so spaces need quotes", 2),
-        ("run quiet 10m", "Did you mean --until 10m?", 2),
+        ("run quiet 10m", "Try --until 10m", 2),
         ("run quiet --time 10m", "There is no option --time. Did you mean --until?", 2),
         ("run quiet -seed 3", "There is no option -seed. Did you mean --seed?", 2),
         ("-help", "There is no option -help. Did you mean --help?", 2),
@@ -204,14 +205,14 @@ def test_suggests_saves_of_the_given_folder_and_files_beside_a_missing_one(shell
     shell("run quiet --until 1s --save 'my story' --saves elsewhere")
     check_failure(shell("replay my-story --saves elsewhere"), "Did you mean 'my story'")
     check_failure(shell("verify-proof 'elsewhere/my story.jsn'"), f"Did you mean '{Path('elsewhere/my story.json')}'")
-    check_failure(shell("verify-proof 'elsewhere/my story.json'"), "my story.json: this file is not a proof")
+    check_failure(shell("verify-proof 'elsewhere/my story.json'"), "my story.json is not a proof")
 
 
 def test_blames_an_option_only_for_its_own_mistakes(shell: Any, check_failure: Any) -> None:
     Path("empty.toml").write_text("network.nodes = 0")
-    assert shell("run empty.toml --seed 0 --nodes 5").stderr.startswith("chainroom: scenario empty, line 1: network")
+    assert shell("run empty.toml --seed 0 --nodes 5").stderr.startswith("chainroom: empty.toml, line 1: network")
     Path("late.toml").write_text('[[event]]\nat = "1m"\ncommand = "cut-node"\nnode = 7')
-    check_failure(shell("run late.toml --seed 7 --nodes 5"), "With --nodes 5, event[0].node: '7' is not allowed")
+    check_failure(shell("run late.toml --seed 7 --nodes 5"), "With --nodes 5: event[0].node: There is no node 7")
 
 
 @pytest.mark.parametrize("line", ["wallet create --password hunter2", "wallet list hunter2", "help hunter2"])

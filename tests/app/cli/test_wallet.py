@@ -175,8 +175,8 @@ def test_accounts_are_listed_added_and_watched(
     assert chainroom("wallet", "address").stdout == restored + "\n"
     assert chainroom("wallet", "address", "Savings").stdout == new + "\n"
     assert "watch-only" in chainroom("wallet", "list").stdout
-    check_failure(chainroom("wallet", "address", "Nobody"), "allowed: 0 (Main), 1 (Savings), 2 (Shop)")
-    check_failure(chainroom("wallet", "import", "--watch", watched[:-1] + "q"), "checksum: '64dy0q' is not allowed")
+    check_failure(chainroom("wallet", "address", "Nobody"), "Choose 0 (Main), 1 (Savings) or 2 (Shop)")
+    check_failure(chainroom("wallet", "import", "--watch", watched[:-1] + "q"), "This address has a typo")
     check_failure(chainroom("wallet", "address", "--new", "X", "--password-stdin", stdin=OTHER), "not the password")
 
 

@@ -96,15 +96,13 @@ def test_a_wrong_value_of_any_key_is_one_mistake_in_its_line() -> None:
         text = "\n".join([*lines[:index], f"{key} = 2030-01-02", *lines[index + 1 :]])
         with pytest.raises(InvalidLesson) as caught:
             parse_lesson(text, Path("mine.toml"))
-        assert re.fullmatch(
-            rf"mine.toml, line {index + 1}: [\w., ]*{key}: 2030-01-02 is not allowed; .*", str(caught.value)
-        )
+        assert re.fullmatch(rf"mine.toml, line {index + 1}: [\w., ']*{key}'? (must|can't) be .*", str(caught.value))
 
 
 def test_a_mistake_in_a_step_is_not_blamed_on_a_die(tmp_path: Path) -> None:
     text = SAMPLE.replace("[[step]]", "[dice]\njam = { min = 2, max = 5 }\n\n[[step]]", 1)
     [message] = check(tmp_path / "mine.toml", text.replace('key = "last"', 'key = "last", choices = ["Ana"]', 1))
-    assert "step 1, input 1, choices: " in message
+    assert "step 1, input 1, choices " in message
 
 
 def test_accepts_the_obvious_forms() -> None:
@@ -120,5 +118,5 @@ def test_a_goal_takes_a_number_in_quotes_and_names_all_its_mistakes() -> None:
     with pytest.raises(InvalidLesson) as refusal:
         parse_lesson(text.replace('is = "fork" ', 'is = "payment", blocks = "six", facet = 1 '), Path("mine.toml"))
     blocks, facet = str(refusal.value).splitlines()
-    assert blocks.endswith("goal.blocks: 'six' is not allowed; allowed: a whole number")
-    assert facet.endswith("'facet' is not allowed; allowed: blocks, faucet")
+    assert blocks.endswith("goal.blocks must be a whole number, not 'six'.")
+    assert facet.endswith("can't be 'facet'. Did you mean 'faucet'?")

@@ -47,7 +47,7 @@ async def test_the_guide_lists_the_shipped_plans_and_has_a_valid_example(ask) ->
         ('ask = "Why?"', "line 5: part[1].ask: add two to four answers, or repeat an earlier question"),
         (f"{QUESTION}\nright = 3", "line 7: part[1].right: there is no answer 3, only 2"),
         ('ask = "Why?"\nanswers = ["So", "So"]', "line 6: part[1].answers: two answers are the same"),
-        (f'ask = "Why?"\nanswers = ["{"o" * 121}", "No"]', "line 6: part[1].answers[0]: a text with 121 letters"),
+        (f'ask = "Why?"\nanswers = ["{"o" * 121}", "No"]', "answers[0] must be text in quotes (1 to 120 characters)"),
         ('ask = "Why?"\nanswers = ["So"]', "a list with 1 entry is not allowed; allowed: a list with 2 to 4 entries"),
         ('lesson = "dubble-spend"', ".lesson: there is no lesson “dubble-spend” (did you mean double-spend?)"),
         ('lesson = "../forks"', "line 5: "),

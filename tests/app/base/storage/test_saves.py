@@ -226,6 +226,6 @@ def test_a_deeply_nested_run_is_rejected_or_stored_intact(saves: Saves, tmp_path
 
 
 def test_rejects_an_export_into_a_missing_directory(saves: Saves, tmp_path: Path) -> None:
-    with pytest.raises(StorageError, match="cannot be written because the folder .* doesn't exist"):
+    with pytest.raises(StorageError, match=r"cannot be written because the folder .* doesn't exist"):
         saves.export("first-fork", tmp_path / "nowhere" / "x.json")
     assert sorted(os.listdir(tmp_path)) == ["shipped"]
