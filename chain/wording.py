@@ -26,9 +26,8 @@ _SUGGESTION: Final = r" \(did you mean (.+?)\?\)"
 _PHRASES: Final = (
     (r'^(-?[\d.]+|"\w+") to ([\d.]+|"\w+")$', r"between \1 and \2"),
     (r"^such as ", "something like "),
-    (r"^up to ", "at most "),
-    (r"(^(at most|\d+ to) \d+ (printable )?characters$)", r"\1 long"),
-    (r"^words of the (\w+) list", r"in the \1 word list"),
+    (r"(^(at most|up to|\d+ to) \d+ (printable )?characters$)", r"\1 long"),
+    (r"^((?:[\w-]+, )+[\w-]+), ([\w-]+);", r"\1 or \2;"),
     (r"\ba text\b", "text"),
     (r" with ((?:at \w+ |\d+ to )?\d+) letter(s?)\b", r" (\1 character\2)"),
     (r", each entry ", " in which each entry is "),

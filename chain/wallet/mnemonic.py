@@ -30,6 +30,7 @@ from mnemonic import Mnemonic
 
 from chain.errors import InvalidInput, InvalidMnemonic
 from chain.wallet.secret import Secret
+from chain.wording import format_value, join_choices
 
 LANGUAGES: Final = ("english", *sorted(set(Mnemonic.list_languages()) - {"english"}))
 """All languages of the package, English first."""
@@ -69,7 +70,9 @@ class UnknownWord(InvalidMnemonic):
         self.language = language
         self.nearest = nearest
         allowed = f"words of the {language} list" + (f", such as {', '.join(nearest)}" if nearest else "")
-        super().__init__(f"word {position}", self.word, allowed)
+        offer = f" Did you mean {join_choices(nearest)}?" if nearest else ""
+        sentence = f"Word {position}, '{format_value(self.word)}', is not in the {language} list.{offer}"
+        super().__init__(f"word {position}", self.word, allowed, sentence=sentence)
 
 
 class WrongWordCount(InvalidMnemonic):

@@ -260,10 +260,10 @@ def test_reports_an_invalid_value_with_its_key_and_the_allowed_values(setting: s
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("[network]\nnodes = four", "line 2: network.nodes: this can't be read; allowed: a whole number"),
-        ("title = 'a'\n[network\n", "scenario mine, line 2: this can't be read. Write key = value, or a header"),
-        ("seed = 1\nseed = 2", "scenario mine, line 2: seed: this key is there twice"),
-        ("\x00", "scenario mine, line 1: this can't be read"),
+        ("[network]\nnodes = four", "line 2: network.nodes must be a whole number"),
+        ("title = 'a'\n[network\n", "scenario mine, line 2: This line can't be read. Write key = value, or a header"),
+        ("seed = 1\nseed = 2", "scenario mine, line 2: 'seed' is set twice"),
+        ("\x00", "scenario mine, line 1: This line can't be read"),
         (".".join("a" * 3000) + " = 1", "a key of more than 20 parts"),
     ],
 )

@@ -115,7 +115,7 @@ def test_takes_the_numbers_in_a_list_of_texts_as_they_are_written() -> None:
 
 def test_reads_a_byte_order_mark_and_any_line_ending() -> None:
     assert read('\ufeffwhole = "2"\r\ntext = 3\rflag = true') == Sample(whole=2, text="3", flag=True)
-    assert refuse("\ufeffwhole = 2\r\n\r\nflag = 3\r\n")[0].startswith("mine.toml, line 3: flag")
+    assert refuse("\ufeffwhole = 2\r\n\r\nflag = 3\r\n")[0].startswith("mine.toml, line 3: 'flag'")
 
 
 def test_reports_mistakes_of_every_kind_in_the_order_of_the_file() -> None:

@@ -180,7 +180,7 @@ def test_custom_weights_define_custom_grades(
         (f"{line}\n{line.replace('BlkCnt', 'blocks')}", "line 2: blocks: there is already a line"),
         ("blocks = ", "line 1: 'blocks' must be"),
         ("blokcs = {}", "Did you mean 'blocks'?"),
-        ('blocks = {grade = "a", weight = 0, worst = 0, best = 1}', "blocks.weight: '0'"),
+        ('blocks = {grade = "a", weight = 0, worst = 0, best = 1}', "blocks.weight must be a number of more than 0"),
         ('blocks = {grade = "a", weight = 1, worst = 1, best = 1}', "it must differ from worst"),
     ):
         file.write_text(text, encoding="utf-8")

@@ -56,9 +56,9 @@ BEFORE = {
     "wallet multisig send": f"wallet multisig sign payment.json signed.json --run saved {SECRET}",
 }
 REFUSALS = {
-    ("lab attack run", "raft"): "another one",
+    ("lab attack run", "raft"): "This scenario can't be used",
     ("check", FILE): "1 of 1 run failed",  # the starter's holes are the exercise
-    **{("lab dataset", name): "is not allowed" for name in ALL_PROTOCOLS if name not in MAX_NODES},
+    **{("lab dataset", name): "can't be" for name in ALL_PROTOCOLS if name not in MAX_NODES},
 }
 """How a command ends that must not succeed. The diagnosis is trained on only some protocols."""
 SLOW = ("", "check", "lab dataset")

@@ -73,7 +73,7 @@ def test_names_that_become_equal_overwrite_nothing(chainroom: Chainroom, sent: P
 
 
 def test_a_typed_name_must_still_be_valid(chainroom: Chainroom, check_failure: CheckFailure, sent: Path) -> None:
-    check_failure(chainroom("saves", "import", sent, "--name", "run (1)"), "--name can't be 'run (1)'")
+    check_failure(chainroom("saves", "import", sent, "--name", "run (1)"), "name can't contain '('")
 
 
 @pytest.mark.parametrize("file_name", NAMES, ids=range(len(NAMES)))

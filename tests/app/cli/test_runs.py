@@ -100,7 +100,7 @@ def test_runs_a_scenario_file_by_path(chainroom: Chainroom, tmp_path: Path) -> N
         (["classroom", "--until", "soon"], "--until can't be 'soon'"),
         (["classroom", "--set", "network.nodes=0"], "network.nodes"),
         (["classroom", "--set", "network.nodse=3"], "nodse"),
-        (["classroom", "--set", "nonsense"], "key.name=value"),
+        (["classroom", "--set", "nonsense"], "key=value"),
         (["classroom", "--save", "../x"], "--save: A save's name can't contain '/'"),
         (["classroom", "--save", "../x", "--force"], "--save: A save's name can't contain '/'"),
     ],

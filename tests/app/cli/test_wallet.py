@@ -100,11 +100,11 @@ def test_a_passphrase_derives_different_keys(chainroom: Chainroom, restored: str
     [
         (
             WORDS.replace("sausage", "sausge"),
-            "word 6: 'sausge' is not allowed; allowed: words of the english list, such as sausage",
+            "Word 6, 'sausge', is not in the english list. Did you mean sausage",
         ),
-        (WORDS + " legal", "number of words: '13'"),
+        (WORDS + " legal", "number of words can't be 13"),
         (WORDS.replace("yellow", "year"), "the checksum does not match"),
-        ("", "number of words: '0'"),
+        ("", "number of words can't be 0"),
     ],
 )
 def test_each_kind_of_invalid_phrase_has_its_own_error(
@@ -238,7 +238,8 @@ def test_signed_message_verifies_and_a_changed_one_does_not(
     check_failure(chainroom("wallet", "verify", "-", stdin="nothing"), "signed message")
     check_failure(chainroom("wallet", "verify", tmp_path / "none"), "doesn't exist")
     check_failure(
-        chainroom("wallet", "sign", "x", "--account", "7", "--password-stdin", stdin=PASSWORD), "account: '7'"
+        chainroom("wallet", "sign", "x", "--account", "7", "--password-stdin", stdin=PASSWORD),
+        "--account must be 0 (Main), not 7",
     )
 
 
@@ -286,7 +287,7 @@ def test_refused_payment_names_rule_and_numbers_and_changes_nothing(
     options = ("--run", run, "--password-stdin")
     check_failure(chainroom(*send, to, "5000", *options, stdin=PASSWORD), "rule: ledger/balance")
     check_failure(chainroom(*send, to, "5", *options, stdin=OTHER), "this is not the password of the wallet")
-    check_failure(chainroom(*send, to[:-1] + "q", "5", *options, stdin=PASSWORD), "checksum: '64dy0q'")
+    check_failure(chainroom(*send, to[:-1] + "q", "5", *options, stdin=PASSWORD), "address has a typo")
     check_failure(chainroom(*send, to, "five", *options, stdin=PASSWORD), "amount")
     check_failure(chainroom(*send, to, "5", *options, "--node", "99", stdin=PASSWORD), "node: '99'")
     check_failure(chainroom(*send, to, "99999", "--run", run, "--faucet"), "rule: faucet/amount")

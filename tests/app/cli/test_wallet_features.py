@@ -105,7 +105,7 @@ def test_derives_keys_at_the_paths_of_other_wallets(do: Do, check_failure: Check
         chainroom("wallet", "--wallet", "A", "address", "--new", "Next", "--password-stdin", stdin=PASSWORD),
         "leads to one account",
     )
-    check_failure(chainroom("wallet", "restore", "--name", "C", "--preset", "doge"), "--preset: 'doge'")
+    check_failure(chainroom("wallet", "restore", "--name", "C", "--preset", "doge"), "--preset can't be 'doge'")
 
 
 def test_wallets_are_chosen_renamed_and_deleted(
@@ -117,7 +117,7 @@ def test_wallets_are_chosen_renamed_and_deleted(
     do("wallets", "--rename", "Shop")
     assert json.loads(do("--wallet", "Wallet", "list", "--json"))[0]["public_key"] != other
     check_failure(chainroom("wallet", "wallets", "--delete", "Shop"), "nothing was deleted")
-    check_failure(chainroom("wallet", "--wallet", "Nobody", "list"), "wallet: 'Nobody'")
+    check_failure(chainroom("wallet", "--wallet", "Nobody", "list"), "wallet can't be 'Nobody'")
     do("wallets", "--delete", "Shop", "--yes")
     assert [wallet["name"] for wallet in json.loads(do("wallets", "--json"))] == ["Wallet"]
     assert not list(home.glob("wallet-2.json*"))
@@ -238,7 +238,7 @@ def test_two_wallets_sign_a_multisig_payment(
     create = ("multisig", "create", "Both", "--threshold", "2", "--key", other, "--key")
     made = json.loads(do(*create, "Main", "--json"))
     own = json.loads(do("list", "--json"))[0]["public_key"]
-    check_failure(chainroom("wallet", *create, "Main", "--key", own), "it is the same key as Main")
+    check_failure(chainroom("wallet", *create, "Main", "--key", own), "is the same key as Main")
     theirs = json.loads(do("--wallet", "Work", *create, own, "--json"))
     assert made["address"] == theirs["address"], "the order of the keys does not matter"
     do("send", "Both", "50", "--run", run, "--faucet")
@@ -249,7 +249,7 @@ def test_two_wallets_sign_a_multisig_payment(
         chainroom("wallet", "send", TO, "1", "--account", "Both", "--run", run, "--password-stdin", stdin=PASSWORD),
         "multisig propose",
     )
-    check_failure(chainroom("wallet", "multisig", "send", files[0], "--run", run), "2 of the policy's keys")
+    check_failure(chainroom("wallet", "multisig", "send", files[0], "--run", run), "2 of the account's keys")
     do("multisig", "sign", files[0], files[1], "--password-stdin", stdin=PASSWORD)
     check_failure(
         chainroom("wallet", "multisig", "sign", files[1], files[3], "--password-stdin", stdin=PASSWORD), "still missing"
@@ -358,7 +358,7 @@ def test_never_alters_a_passphrase_silently(
         check_failure(chainroom(*create, stdin=PASSWORD), "The first line is empty")
     secret.write_text("violet \n")
     assert "ends in spaces" in chainroom(*create, stdin=PASSWORD).stderr
-    assert "'turkish' is not allowed; allowed: english" in chainroom("wallet", "create", "--language", "turkish").stderr
+    assert "'turkish'. It must be english" in chainroom("wallet", "create", "--language", "turkish").stderr
 
 
 def test_contacts_are_paid_by_name(
@@ -388,7 +388,7 @@ def test_contacts_are_paid_by_name(
         ("PK\3\4", "is not plain text"),
         (
             "my secret password",
-            "line 1: payment: a recipient and an amount are needed. Write lines such as: Omar, 2.5, lunch",
+            "line 1: A payment needs a recipient and an amount. Write lines such as: Omar, 2.5, lunch",
         ),
     ):
         payments.write_text(line)

@@ -95,12 +95,12 @@ def test_a_lesson_without_hints_or_notes_is_valid_and_covered(tmp_path):
 @pytest.mark.parametrize(
     ("old", "new", "exit_code", "complaint"),
     [
-        ("min = 5, max = 9", "min = 5, max = 4", 1, "line 10: dice.size: max: '4' is not allowed"),
+        ("min = 5, max = 9", "min = 5, max = 4", 1, "line 10: dice.size: 'max' must be at least 5"),
         ("left =", '"a, b, c" = [1, 2]\nleft =', 1, "at most one for each face: 2"),
-        ("left =", '"a, a" = [1, 2]\nleft =', 1, "each name once"),
+        ("left =", '"a, a" = [1, 2]\nleft =', 1, "Each name may appear only once"),
         ("left =", "node =", 1, "no name of an input"),
-        ("{= {size} - 1}", "{= online}", 1, "'online' is not allowed"),
-        ('called = "Three"', 'named = "Three"', 1, "the same keys in each row"),
+        ("{= {size} - 1}", "{= online}", 1, "can't be 'online'"),
+        ('called = "Three"', 'named = "Three"', 1, "Each row must have the same keys"),
         ("right = 1", "right = 2", 1, "doesn't say “All the others”"),
         ('node = "0"', 'node = "{= {victim} * ({size} == 8)}"', 1, "completes step 1"),
         ('claim = "online == {left}"', 'claim = "online == {size}"', 1, "whose claim is false"),

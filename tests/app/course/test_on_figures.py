@@ -128,8 +128,8 @@ def test_the_gallery_is_up_to_date():
     [
         ("max = 9", "max = 9", "played 10 values on the figure of step 1: 1 right"),
         ("number('n') != 4", "number('n') != 4 and number('n') != 9", "allows n = “9”, but no setback says"),
-        ('spin = "n"', 'spin = "m"', "input: 'm' is not allowed"),
-        ('of = "edit"', 'of = "edits"', "'edits' is not allowed"),
+        ('spin = "n"', 'spin = "m"', "The input must be n, not 'm'"),
+        ('of = "edit"', 'of = "edits"', "can't be 'edits'"),
         ("max = 9", 'max = 9\n[[step.input]]\nkey = "more"\nlabel = "More"\nstart = "1"', "fills the input 'more'"),
         ("'flipped')", "'spared')", "refutes 1 claim"),
     ],

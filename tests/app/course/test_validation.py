@@ -17,14 +17,14 @@ pytestmark = pytest.mark.usefixtures("first_edition")
 @pytest.mark.parametrize(
     ("right", "faulty", "reason"),
     [
-        ("seed = 3", "seed = = 3", "seed: this can't be read"),
-        ("seed = 3", "sede = 3", "did you mean seed?"),
+        ("seed = 3", "seed = = 3", "'seed' must be a whole number"),
+        ("seed = 3", "sede = 3", "Did you mean 'seed'?"),
         ("view.speed=2", "view.sped=2", "view.sped"),
         ("right = 2", "right = 4", "there is no answer 4"),
         ('is = "standstill"', 'is = "standstil"', "standstill"),
         ('show = ["0s stop half"]', 'show = ["0s explode"]', "explode"),
         ('says = "Five"', 'says = "Eleven"', "the lesson doesn't say “Eleven”"),
-        ("new_blocks >= 3", "new_block >= 3", "measurements (did you mean new_blocks?)"),
+        ("new_blocks >= 3", "new_block >= 3", "measurements. Did you mean 'new_blocks'?"),
         ("new_blocks >= 3", "height_at > 3", "height_at(node)"),
         ("new_blocks >= 3", "height.real > 3", "numbers, texts, measurements"),
         ('wait = "20s"', 'wait = "soon"', "soon"),
@@ -63,18 +63,18 @@ def test_refuses_a_repeated_or_malformed_id(tmp_path: Path, faulty: str, reason:
     text = (COURSE / "fees.toml").read_text(encoding="utf-8")
     line = text[: text.index('id = "cap"')].count("\n") + 1
     [message] = check(tmp_path / "mine.toml", text.replace('id = "cap"', f'id = "{faulty}"'))
-    assert f"mine.toml, line {line}: step 3, id: " in message
+    assert f"mine.toml, line {line}: step 3, id" in message
     assert reason in message
 
 
 def test_reports_all_mistakes_at_once_without_their_consequences(tmp_path: Path) -> None:
     changes = [
-        ("seed = 3", 'scenario = "../nowhere"', "scenario: '../nowhere' is not allowed"),
+        ("seed = 3", 'scenario = "../nowhere"', "'scenario' can't be '../nowhere'"),
         ("right = 2", "right = 4", "question.right: there is no answer 4"),
-        ('button = "Stop members"', 'buton = "Stop members"', "step 1, buton: there is no such key"),
-        ('key = "last"', 'key = "LAST"', "step 1, input 1, key: 'LAST' is not allowed; allowed: lower-case"),
+        ('button = "Stop members"', 'buton = "Stop members"', "step 1, buton is not a known key"),
+        ('key = "last"', 'key = "LAST"', "step 1, input 1, key "),
         ('"seconds >= 30"', '"secnds >= 30"', "step 1, setback 1, holds: "),
-        ('"Members can return."', "“Members can return.”", "step 3, text: this can't be read"),
+        ('"Members can return."', "“Members can return.”", "step 3, text has curly quotes"),
         ('["0s heal"]', '["0s explode"]', "step 3, show 1: "),
         ('{ is = "puzzle", holds = "number', '{ holds = "number', "step 4, goal: "),
         ("step = 1", "step = 9", "wrong 1, step: "),

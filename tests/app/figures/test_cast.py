@@ -88,8 +88,8 @@ def test_each_icon_is_drawn_on_the_page_in_the_terminal_and_in_ascii(icon):
     ("right", "wrong", "message"),
     [
         ('"rollup", "batch"', '"rollup", "proof"', "story.terms: the story doesn't use the term “proof”"),
-        ('to = "Operator"', 'to = "Opera"', "story.figure: from and to: 'You, Opera' is not allowed"),
-        ('when = "True"', 'when = "Tru"', "measurement: 'Tru' is not allowed"),
+        ('to = "Operator"', 'to = "Opera"', "'from' and 'to' can't be 'You, Opera'"),
+        ('when = "True"', 'when = "Tru"', "page of measurements, not 'Tru'"),
     ],
 )
 def test_one_mistake_gives_one_message(right, wrong, message):

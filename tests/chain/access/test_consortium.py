@@ -23,16 +23,16 @@ def load(*settings: str, name: str = "quiet") -> Scenario:
 @pytest.mark.parametrize(
     ("settings", "words"),
     [
-        (["kind=secret"], "access.kind: 'secret' is not allowed; allowed: hybrid, private, public"),
-        (["join=[0]"], "access.join: '[0]' is not allowed; allowed: a list under access.kind private or hybrid"),
-        (["kind=private", "join=[0, 6]"], "access.join[1]: '6' is not allowed; allowed: 0 to 5"),
-        (["kind=private", "join=[0, 1]", "read=[0, 2]"], "access.read: '2' is not allowed; allowed: nodes of access"),
-        (["kind=private", "read=[0]", "propose=[1]"], "access.propose: '1' is not allowed; allowed: nodes of access"),
-        (["kind=private", "propose=[]"], "access.propose: '[]' is not allowed; allowed: at least one node"),
-        (["kind=private", "send=['n06']"], "access.send[0]: 'n06' is not allowed; allowed: n00 to n05"),
-        (["kind=private", "send=['faucet', 'cr1qx']"], "access.send[1]: 'cr1qx' is not allowed; allowed: \"people\""),
-        (["kind=private", "anchor_every=0"], "access.anchor_every: '0' is not allowed"),
-        (["sort=private"], "access.sort: there is no such key; allowed: kind, join"),
+        (["kind=secret"], "access.kind can't be 'secret'. Choose hybrid, private or public"),
+        (["join=[0]"], "access.join: This list can only be used if access.kind is private or hybrid"),
+        (["kind=private", "join=[0, 6]"], "access.join[1]: There is no node 6. The nodes are numbered from 0 to 5"),
+        (["kind=private", "join=[0, 1]", "read=[0, 2]"], "access.read can't be 2. It must be nodes of access"),
+        (["kind=private", "read=[0]", "propose=[1]"], "access.propose can't be 1. It must be nodes of access"),
+        (["kind=private", "propose=[]"], "access.propose can't be '[]'. It must be at least one node"),
+        (["kind=private", "send=['n06']"], "access.send[0] must be n00 to n05, not 'n06'"),
+        (["kind=private", "send=['faucet', 'cr1qx']"], "access.send[1] can't be 'cr1qx'. It must be people"),
+        (["kind=private", "anchor_every=0"], "access.anchor_every must be a whole number"),
+        (["sort=private"], "access.sort is not a known key. Choose kind, join"),
     ],
 )  # fmt: skip
 def test_rejects_invalid_lists_with_key_and_value(settings: list[str], words: str) -> None:
@@ -44,11 +44,11 @@ def test_rejects_invalid_lists_with_key_and_value(settings: list[str], words: st
 @pytest.mark.parametrize(
     ("settings", "words"),
     [
-        (["public.network.nodes=4"], "public: 'network' is not allowed; allowed: nothing, unless"),
-        (["access.kind=hybrid", "public.network.nodes=0"], "public.network.nodes: '0' is not allowed"),
-        (["access.kind=hybrid", "public.access.kind=private"], "public.access.kind: 'private' is not allowed"),
-        (["access.kind=hybrid", "public.ledger.chain_id=1"], "public.ledger.chain_id: '1' is not allowed"),
-        (["access.kind=hybrid", "public.consensus.protocol=magic"], "public.consensus.protocol: 'magic'"),
+        (["public.network.nodes=4"], "The table [public] can only be used if"),
+        (["access.kind=hybrid", "public.network.nodes=0"], "public.network.nodes must be between 1 and"),
+        (["access.kind=hybrid", "public.access.kind=private"], "public.access.kind must be public, not 'private'"),
+        (["access.kind=hybrid", "public.ledger.chain_id=1"], "public.ledger.chain_id must be a number other than"),
+        (["access.kind=hybrid", "public.consensus.protocol=magic"], "public.consensus.protocol can't be 'magic'"),
     ],
 )  # fmt: skip
 def test_the_public_chain_is_a_scenario_of_its_own(settings: list[str], words: str) -> None:

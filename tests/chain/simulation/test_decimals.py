@@ -76,9 +76,9 @@ def test_scenario_accounts_are_funded_at_genesis() -> None:
 
 
 def test_rejects_settings_incompatible_with_eighteen_decimals() -> None:
-    with pytest.raises(InvalidScenario, match=r"ledger.decimals: '18' is not allowed; allowed: 9 in scenarios with"):
+    with pytest.raises(InvalidScenario, match=r"ledger.decimals must be 9 in scenarios with"):
         convert_scenario({"name": "mine", "ledger": {"decimals": 18}, "application": [{"name": "dao"}]})
-    with pytest.raises(InvalidScenario, match=r"ledger.decimals: '12' is not allowed; allowed: 9, 18"):
+    with pytest.raises(InvalidScenario, match=r"ledger.decimals can't be 12. Choose 9 or 18"):
         convert_scenario({"name": "mine", "ledger": {"decimals": 12}})
 
 

@@ -131,7 +131,7 @@ LISTS: dict[str, Paid | Refused] = {
     "To,Contact,Amount\nOmar,Ines,2": Paid(["Omar 2"], ["Line 1: the recipients are from “To”"]),
     "Name;Amount;Total\nOmar;2 pizzas;10": Paid(["Omar 10"], ["Line 1: the amounts are from “Total”"]),
     # Refused
-    "Name;Amount;Total\nOmar;1.2E+03;1205": Refused(2, "amount '1.2E+03'"),
+    "Name;Amount;Total\nOmar;1.2E+03;1205": Refused(2, "not '1.2E+03'"),
     "Account,Payee,Amount\nSavings,Bakry,2": Refused(1, "“Account” and “Payee” could both be the recipients"),
     "Account,Name,Amount\nSavings,Bakry,2": Refused(1, "“Account” and “Name” could both be the recipients"),
     "Account,Amount,Payee\nSavings,2,Bakery": Refused(1, "“Account” and “Payee” could both be the recipients"),
@@ -153,7 +153,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Bakery,1,000 coins": Refused(1, "1,000 could be one number"),
     "Bakery, 2,5 rent": Refused(1, "2,5 could be one number"),
     "Name, Amount, Memo\nBakery, 2,50 rent": Refused(2, "2,50 could be one number"),
-    "Bakery": Refused(1, "a recipient and an amount are needed"),
+    "Bakery": Refused(1, "needs a recipient and an amount"),
     "Nobody, 1": Refused(1, "Nobody has this name"),
     "Bakery, none": Refused(1, "The amount must be a positive number of coins with at most 9 decimals"),
     "Bakery, 0": Refused(1, "the amount is 0"),
@@ -198,5 +198,5 @@ LISTS: dict[str, Paid | Refused] = {
     "Omar; 2,5\nOmar; 1.000": Refused(
         2, "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
     ),
-    "my secret password": Refused(1, "a recipient and an amount are needed"),
+    "my secret password": Refused(1, "needs a recipient and an amount"),
 }

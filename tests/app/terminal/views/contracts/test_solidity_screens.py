@@ -73,7 +73,7 @@ async def test_a_contract_with_prices_in_ether_works_after_a_plain_start(start_s
         assert not isinstance(app.screen, DebuggerScreen)
 
         await student.choose("offer")
-        assert "one of Open, Repaid" in await student.press("try", "5", "2")
+        assert "Open or Repaid" in await student.press("try", "5", "2")
         assert "returns Terms(amount: 5, state: Repaid)" in await student.press("try", "5", "Repaid")
         await student.send("5", "1")
         await student.see(r"Ticket +1 ")
