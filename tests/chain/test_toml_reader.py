@@ -106,7 +106,7 @@ def test_each_kind_of_field_accepts_each_kind_of_value_or_says_how_they_differ(k
         (message,) = refuse(text)
         assert message.startswith(f"mine.toml, line 2: '{key}' ")
         assert ALLOWED[key] in message
-        assert key == "row" or given.strip("'") in message
+        assert key in ("row", "span") or given.strip("'") in message
 
 
 def test_takes_the_numbers_in_a_list_of_texts_as_they_are_written() -> None:

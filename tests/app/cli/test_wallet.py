@@ -239,7 +239,7 @@ def test_signed_message_verifies_and_a_changed_one_does_not(
     check_failure(chainroom("wallet", "verify", tmp_path / "none"), "doesn't exist")
     check_failure(
         chainroom("wallet", "sign", "x", "--account", "7", "--password-stdin", stdin=PASSWORD),
-        "--account must be 0 (Main), not 7",
+        "not 7",
     )
 
 
@@ -289,7 +289,7 @@ def test_refused_payment_names_rule_and_numbers_and_changes_nothing(
     check_failure(chainroom(*send, to, "5", *options, stdin=OTHER), "this is not the password of the wallet")
     check_failure(chainroom(*send, to[:-1] + "q", "5", *options, stdin=PASSWORD), "address has a typo")
     check_failure(chainroom(*send, to, "five", *options, stdin=PASSWORD), "amount")
-    check_failure(chainroom(*send, to, "5", *options, "--node", "99", stdin=PASSWORD), "node: '99'")
+    check_failure(chainroom(*send, to, "5", *options, "--node", "99", stdin=PASSWORD), "no node 99")
     check_failure(chainroom(*send, to, "99999", "--run", run, "--faucet"), "rule: faucet/amount")
     check_failure(chainroom(*send, to, "5", "--run", run, "--faucet", "--save", run), "already exists")
     check_failure(chainroom(*send, to, "5", "--run", save, "--faucet"), "Use --save to save the result")

@@ -204,10 +204,10 @@ def test_a_new_behaviour_needs_only_a_module_and_a_registry_entry() -> None:
     subprocess.run([sys.executable, "-c", NEW_BEHAVIOUR], check=True)
 
 
-def test_rejects_an_unknown_behaviour_and_lists_the_known_ones() -> None:
+def test_rejects_an_unknown_behaviour_and_offers_the_closest() -> None:
     event = '[[event]]\nat = "1s"\ncommand = "turn-byzantine"\nnode = 1\nbehaviour = "silnt"'
-    allowed = r"allowed: boycotting, censoring, equivocating, .*, withholding \(did you mean silent\?\)"
-    with pytest.raises(InvalidScenario, match=rf"event\[0\].behaviour: 'silnt' is not allowed; {allowed}"):
+    offer = r"Did you mean 'silent'\?"
+    with pytest.raises(InvalidScenario, match=rf"event\[0\].behaviour can't be 'silnt'. {offer}"):
         load_scenario(event, "x")
 
 
