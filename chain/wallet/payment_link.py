@@ -94,7 +94,9 @@ def _encode_part(name: str, value: str) -> str:
         return quote(value, safe="")
     except UnicodeEncodeError as error:
         character = f"U+{ord(value[error.start]):04X} at position {error.start}"
-        raise InvalidInput(f"{name} of the payment link", character, "whole Unicode characters") from None
+        sentence = f"The {name} has an incomplete character: {character}."
+        thing = f"{name} of the payment link"
+        raise InvalidInput(thing, character, "whole Unicode characters", sentence=sentence) from None
 
 
 def _decode_part(name: str, value: str) -> str:

@@ -70,7 +70,7 @@ def test_an_invalid_stored_value_falls_back_to_the_default(path: Path) -> None:
     settings = Settings(path, notices.append)
     assert (settings["speed"], settings["theme"]) == (SETTINGS["speed"].default, "light")
     assert len(notices) == 1
-    assert "setting speed: '-5' is not allowed" in notices[0]
+    assert "setting speed must be a number from 0.1 to 10000, not -5." in notices[0]
 
 
 def test_damaged_file_never_stops_the_program(path: Path) -> None:

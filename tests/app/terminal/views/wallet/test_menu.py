@@ -695,7 +695,7 @@ async def test_a_payment_link_is_pasted_and_shown(home: Path) -> None:
         await player.see("A taller window shows the code.")
         dialog.query_one("#memo", Input).value = ""
         dialog.query_one("#label", Input).value = "half \ud800"
-        await player.see("U+D800", "must be whole")
+        await player.see("U+D800", "incomplete")
         dialog.query_one("#label", Input).value = ""
         dialog.query_one("#amount", Input).value = "none"
         await player.see("The amount must be a")
