@@ -18,7 +18,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.run import reasons
 from app.run.address_holders import Holders, fold_name, write_address
-from app.run.advice import describe_barred, get_advice
+from app.run.advice import get_advice
 from app.run.faults.healing import can_heal, heal
 from app.run.payments.outlook import Outlook
 from app.run.payments.signing_warnings import Preview
@@ -354,7 +354,8 @@ def describe_refusal(draft: Draft) -> str:
             f"{clean(text, 400)}\nThis payment will wait until more coins arrive. To cancel it, select it in the "
             f"history, and press {name_key('wallet.cancel')}."
         )
-    if problem.rule == "access/send":
-        return f"✖ {describe_barred(draft.account.label)}\n{get_advice(problem.rule)}"
-    refusal = f"✖ n{draft.node:02d} would refuse this: {problem.message}  (rule {problem.rule})"
+    reason = problem.message
+    if problem.rule == "access/send":  # the engine's text lists addresses, and is part of a run's digest
+        reason = f"{draft.account.label} doesn't have permission to send on this network"
+    refusal = f"✖ n{draft.node:02d} would refuse this: {reason}  (rule {problem.rule})"
     return f"{clean(refusal, 400)}\n{get_advice(problem.rule)}"

@@ -40,7 +40,7 @@ async def test_refuses_a_payment_until_the_sender_is_on_the_allowlist(home: Path
         await player.see("✖ refused")
         await player.press("question_mark")
         await player.expect(ExplanationModal)
-        await player.see("have permission to send")
+        await player.see("access/send", "may not send")
 
         await player.press("escape", *in_menu("Permissions"))
         await player.until(lambda: isinstance(player.app.screen, AccessPage), "who may do what")
