@@ -259,7 +259,7 @@ async def test_shares_a_text_with_the_named_members(start_still: Start) -> None:
         app.screen.query(Input).first().value = "[b]hi[/foo]"
         await pilot.press("enter", *"n99", "enter")
         await pilot.pause()
-        assert "must be n00 to n11" in app.get_text()
+        assert "There is no place called" in app.get_text()
         app.screen.query(Input).last().value = "n03, 5"
         await pilot.press("enter")
         await app.wait_until(lambda: isinstance(app.screen, AccessPage))
@@ -279,7 +279,7 @@ async def test_shares_a_text_with_the_named_members(start_still: Start) -> None:
         app.screen.query(Input).first().value = "again"
         app.screen.query(Input).last().value = "n03"
         await pilot.press("enter")
-        await app.wait_until(lambda: "have permission to send" in app.get_text())
+        await app.wait_until(lambda: "may not send" in app.get_text())
         assert isinstance(app.screen, Dialog), "the refusal of its commitment is reported"
 
 
