@@ -37,7 +37,9 @@ def offer_correction(given: Given) -> str:
 
 def offer_values(given: Given, values: Sequence[str]) -> str:
     """Offer values in place of a typed one, or return an empty string if there are none."""
-    return offer(given.write(value) if given.option else f"'{value}'" for value in values) if values else ""
+    if not values:
+        return ""
+    return offer(given.write(value) if given.option else f"'{value}'" for value in values)
 
 
 def give_example(given: Given) -> str:
