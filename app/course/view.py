@@ -383,7 +383,7 @@ def _describe_playground(run: LessonRun, step: Step, given: Values, entries: Val
         revision=run.revision,
         boxes=[BoxView(box.key, box.label, given.get(box.key, box.value)) for box in playground.boxes],
         buttons=playground.buttons,
-        lines=[LineView(*line) for line in lines],
+        lines=[LineView(line.label, line.text, line.tone) for line in lines],
         figures=[replace(figure, controls=()) for figure in figures],  # a page has only the fields
         has_reply=not step.is_puzzle,
     )
