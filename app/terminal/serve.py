@@ -288,7 +288,7 @@ class _SessionLink:
 def _build_move_question(*, is_earlier: bool) -> Form:
     if is_earlier:
         lead = "The class has a later network. If it goes on in this run, the payments made since then stay behind."
-        return Form("Take the class back?", lead, button="Go back", way_back="esc keep the later network")
+        return Form("Take the class back?", lead, button="Go back", way_back="esc keep the newer network")
     lead = (
         "If the class goes on in this network, it keeps its answers, but its coins and payments stay behind. "
         f"If you only visit this one, the class is on hold until you press {name_key('run.own')}."
