@@ -57,7 +57,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.share", "", "Copy this moment", "Copy this moment as a line that others can open.", "app.page('timeline.bookmarks:share')", scope=RUN),
     CommandSpec("run.branch", "B", "Branch here", "Start another future from this moment. The current one is kept.", "branch", scope=RUN),
     CommandSpec("run.futures", "", "Futures", "Show how this run has branched; switch to another future, or compare the two.", "app.page('timeline.run_list:ask_future')", scope=RUN),
-    CommandSpec("run.ahead", "H", "A hundred futures", "See how the run may continue, such as how often a payment is reversed.", "app.page('timeline.futures:sample_futures')", scope=RUN),
+    CommandSpec("run.ahead", "H", "A hundred futures", "Simulate how the run may continue, for example to see how often a payment is reversed.", "app.page('timeline.futures:sample_futures')", scope=RUN),
     CommandSpec("run.switch", "", "Try another consensus", "Replay this run, with your payments and faults, under another protocol, and compare.", "app.page('timeline.switching:ask_protocol')", scope=RUN),
     CommandSpec("run.save", "ctrl+s", "Save the run", "Name and save this run so that you can watch it again later.", "app.page('timeline.saved_runs:ask_save')", scope=RUN),
     CommandSpec("run.open", "o", "Replay or open a run", "Replay a saved run, or start a network; rename or delete your saves.", "app.page('timeline.run_list:ask_open')", scope=RUN),
@@ -91,7 +91,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     # Do
     CommandSpec("do.send", "s", "Send coins", "Send a payment from your wallet.", "app.send", scope=RUN),
     CommandSpec("do.mine", "z", "Mine now", "Let the selected node propose a block now, if the protocol allows it.", "mine", scope=RUN),
-    CommandSpec("mining.start", "", "Mine into my wallet", "Have a miner pay the rewards for its blocks to the selected account.", "app.page('wallet_dialogs.mining:start_mining')", scope=RUN),
+    CommandSpec("mining.start", "", "Mine into my wallet", "Send a miner's block rewards to the selected account.", "app.page('wallet_dialogs.mining:start_mining')", scope=RUN),
     CommandSpec("mining.stop", "", "Stop mining", "Let your miner keep its rewards from now on.", "app.page('wallet_dialogs.mining:stop_mining')", scope=RUN),
     CommandSpec("do.fault", "f", "Cut, stop, slow down", "Cause a fault in the network, or heal it.", "app.page('views.network.strikes:ask_fault')", scope=RUN),
     CommandSpec("do.heal", "", "Heal the network", "End all faults, and restore all links that were cut.", "heal", scope=RUN),
@@ -102,7 +102,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("thing.follow", "", "Follow the payment", "Watch the selected transaction, or your latest, from its signature to a final block.", "app.page('timeline.follow:follow_selected')", scope=RUN),
     CommandSpec("thing.undo", "", "Undo this payment", "Continue in a new future in which the selected payment, or your latest, was never signed.", "app.page('timeline.undo:undo_selected')", scope=RUN),
     # The program
-    CommandSpec("app.menu", "M,m,f10", "Menu", "List what can be done now. A right click does the same.", "menu"),
+    CommandSpec("app.menu", "M,m,f10", "Menu", "List the actions that are available now. A right click does the same.", "menu"),
     CommandSpec("app.palette", "ctrl+p", "Commands", "List and search all commands.", "command_palette"),
     CommandSpec("app.glossary", "", "Glossary", "Look up a term.", "app.page('course.glossary:GlossaryScreen')"),
     CommandSpec("app.help", "h,f1", "Help", "Explain the focused element and list its keys.", "help"),
@@ -165,7 +165,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("analytics.svg", "ctrl+g,x", "Save the chart", "Write the chart to an SVG file.", "export('svg')", scope="analytics"),
     CommandSpec("analytics.csv", "ctrl+e,e", "Save the table", "Write all metrics of each block to a CSV file.", "export('csv')", scope="analytics"),
     CommandSpec("analytics.portfolio", "w", "Portfolio", "See token ratings, efficient portfolios and your holdings.", "portfolio", scope="analytics"),
-    CommandSpec("analytics.node", "right_square_bracket", "Ask the next node", "Diagnose the network from what the next node saw.", "next_node", scope="analytics"),
+    CommandSpec("analytics.node", "right_square_bracket", "Ask the next node", "Diagnose the network from the next node's point of view.", "next_node", scope="analytics"),
     CommandSpec("analytics.weights", "g", "Weights", "Change which metrics make up the grades, and how much each counts.", "weights", scope="analytics"),
     # The lab
     CommandSpec("lab.compare", "c", "Compare", "Run the scenario and your faults under the selected protocols.", "compare", scope="lab"),
@@ -173,8 +173,8 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("lab.csv", "ctrl+e,e", "Save the comparison", "Write the comparison to a CSV file, with a row for each protocol.", "export", scope="lab"),
     CommandSpec("lab.next", "right_square_bracket", "Next protocol", "Show the next protocol.", "turn(1)", scope="lab", back_key="left_square_bracket"),
     # The page of the protocol
-    CommandSpec("consensus.change", "e", "Change", "Change the selected member, as the protocol allows.", "change", scope="consensus"),
-    CommandSpec("consensus.next", "right_square_bracket", "Next view", "See the protocol as the next node does.", "turn(1)", scope="consensus", back_key="left_square_bracket"),
+    CommandSpec("consensus.change", "e", "Change", "Change the selected member's role, if the protocol allows it.", "change", scope="consensus"),
+    CommandSpec("consensus.next", "right_square_bracket", "Next view", "See the protocol from the next node's point of view.", "turn(1)", scope="consensus", back_key="left_square_bracket"),
     # Permissions
     CommandSpec("access.grant", "g", "Grant", "Grant the selected right to this node.", "change(True)", scope="access"),
     CommandSpec("access.revoke", "r", "Revoke", "Revoke the selected right.", "change(False)", scope="access"),

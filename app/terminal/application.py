@@ -180,7 +180,7 @@ class ChainroomApp(NavigableProgram):
         with suppress(StorageError):  # before this program has a journal, too
             if session.due_us is None and find_journal(self.saves.directory):  # it doesn't follow another program
                 self.show_notice(
-                    "chainroom is already open in another window. Each has a run of its own, and both are saved."
+                    "chainroom is already open in another window. Each window has its own run, and both are saved."
                 )
         self.start_clock()
         await asyncio.sleep(REST_AFTER_S)

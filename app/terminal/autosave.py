@@ -91,7 +91,7 @@ class Autosave:
                 if not self._has_warned:
                     reason = getattr(error, "strerror", error)
                     self._app.show_notice(
-                        f"The run cannot be saved at the moment: {reason}. This is tried again.", "warning"
+                        f"The run cannot be saved at the moment: {reason}. chainroom will keep trying.", "warning"
                     )
                 self._has_warned = True
 
@@ -143,13 +143,13 @@ class Autosave:
                 self.unsaved.remove(future)
         problem = await self._save(keep_run)
         if problem and not self._journal.is_behind:
-            problem += " Its journal has all of it: the next start saves the run."
+            problem += " The run will be recovered from its journal at the next start."
         for future in self._list_captioned():
             try:
                 await run_beside(keep_captions, self._app.saves, future)
             except StorageError as error:
                 problem = problem or f"Your captions are not saved: {error}."
-        return problem or ("A future of this run is not saved." if self.unsaved else "")
+        return problem or ("One of this run's futures has not been saved." if self.unsaved else "")
 
     def _list_captioned(self) -> list[Session]:
         """Return the open replays with captions that couldn't be saved when they were changed."""
@@ -202,7 +202,7 @@ class Autosave:
                 leave()
 
         if self._question is None or self._question not in self._app.screen_stack:
-            lead = f"{problem}\n\nIf you leave now, you lose what you did last."
+            lead = f"{problem}\n\nIf you leave now, you will lose your latest changes."
             others = [FormButton("Leave anyway", lambda _: "leave", "x", variant="error")]
             self._question = Dialog(
                 Form(

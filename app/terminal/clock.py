@@ -219,7 +219,7 @@ class Clock:
             self._busy_since_s = now_s
         elif 0 <= self._busy_since_s < now_s - BUSY_NOTICE_S:
             self._busy_since_s = -1.0
-            self._app.show_notice("This part of the run takes long to compute. You can look around meanwhile.")
+            self._app.show_notice("This part of the run takes a while to compute. You can look around in the meantime.")
 
     def _report_failure(self, session: Session) -> None:
         """Report the error in the engine that has paused the run, once."""
@@ -227,7 +227,7 @@ class Clock:
         if failure is None or failure is self._reported_failure:
             return
         self._reported_failure = failure
-        advice = "The clock is paused just before, and your run is intact."
+        advice = "The clock is paused just before the error, and your run is intact."
         purpose = "" if describe_file_error(failure.error) else ", for a bug report"
         offer = f"Press {describe_way(self._app, 'run.share')} to copy a line that reproduces it{purpose}."
         message = f"{to_sentence(failure.describe())} {advice} {offer}"

@@ -91,7 +91,7 @@ class NavigableProgram(WalletProgram):
 
         found = self._ask(get_copy_text, entity)
         if found is None:
-            self.show_notice("Nothing is selected that can be copied.")
+            self.show_notice("Select something to copy first.")
         else:
             copy_text(self, *found)
 

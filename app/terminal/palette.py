@@ -55,7 +55,7 @@ def iter_choices(app: WalletProgram) -> Iterator[MenuEntry]:
     ]
     for name, protocol in shown:
         if name != app.world.consensus.name:
-            about = "Replay this run under this protocol, with your payments and faults."
+            about = "Replay the run under this protocol, with your payments and faults."
             switch = partial(app.start, replay_under, app, name)
             yield _build_offer(f"Switch to {protocol.title}", switch, about, f"{protocol.title}, {protocol.short}")
     attacks = [

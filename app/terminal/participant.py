@@ -33,7 +33,7 @@ if sys.platform != "emscripten":  # a browser tab has its own connection (app/ta
 
 FIRST_LINE_S = 30.0
 """Timeout for the first line, which contains the whole run."""
-LOST = "The class does not answer. This terminal continues by itself when it is back."
+LOST = "The class server isn't responding. This terminal will reconnect automatically."
 OUT = f"You are no longer in this class. Press {name_key('app.quit')}, and join again with the code on the projector."
 RETRY_S = 1.0
 """Delay between attempts to reconnect."""
@@ -102,7 +102,9 @@ class Connection:
         try:
             self._socket.send(msgspec.json.encode(command))
         except ConnectionClosed:
-            raise CommandRefused("session/server", "The class does not answer. Try again when it is back.") from None
+            raise CommandRefused(
+                "session/server", "The class server isn't responding. Try again when it is back."
+            ) from None
 
 
 class Joined(Audience):
@@ -131,8 +133,8 @@ class Joined(Audience):
             self._theirs = bytearray()
             self._compared = 0
             is_back = self.session is not None and self.session.away
-            back = "The class is back, and this terminal continues with it."
-            self.show_notice(back if is_back else "Another run has been opened, or this one was turned back.")
+            back = "The class is back, and this terminal has reconnected."
+            self.show_notice(back if is_back else "Another run has been opened, or this one was rewound.")
         return bool(header_indices)
 
     def _read_lines(self) -> list[dict[str, Any]]:
@@ -151,7 +153,7 @@ class Joined(Audience):
         if asked is None or asked.is_counted:
             return
         if before is None or (before.ask, before.answers) != (asked.ask, asked.answers):
-            self.show_notice(f"Your teacher asks a question. Press {describe_way(self, 'go.lesson')} to answer.")
+            self.show_notice(f"Your teacher has asked a question. Press {describe_way(self, 'go.lesson')} to answer.")
 
     def _build_session(self) -> Session:
         session = super()._build_session()

@@ -42,9 +42,9 @@ DIALOG_ROWS = 9
 """Rows that the dialog needs in addition to the QR code."""
 GOING_BACK = "“Go back” takes it to the run that you had open instead, without any later payments."
 LATER_ROWS = 4
-OTHER_CLASS = "This run belongs to another class. The one that you are serving waits in its own network."
+OTHER_CLASS = "This run belongs to another class. The class that you are serving is on hold in its own network."
 OTHER_BLOCKS = (
-    "The class gets a larger copy of this run. It has other blocks, so the captions may not fit. "
+    "The class gets a copy of this run with more nodes. Its blocks are different, so the captions may not fit. "
     "To show them, present the original."
 )
 
@@ -98,7 +98,7 @@ def _offer_new_class(app: "Program", problem: str) -> None:
     async def begin() -> None:
         await _serve(app, await run_beside(build_network, 0))
 
-    lead = f"{problem} Stop it there to continue it here. Or begin another class, in a new network."
+    lead = f"{problem} Stop it there to continue it here. You can also start another class in a new network."
     form = Form("This class is open already", lead, button="Begin another class")
     app.push_screen(Dialog(form), lambda is_wanted: app.start(begin) if is_wanted else None)
 
@@ -235,7 +235,7 @@ class _SessionLink:
         try:
             larger = await room.enlarge(opened)
         except ChainroomError:
-            self._reject(opened, "This run has too few nodes for your class, which waits in its own network.")
+            self._reject(opened, "This run has too few nodes for your class, which is on hold in its own network.")
             return
         if self._app.session is not opened:
             return
@@ -246,7 +246,7 @@ class _SessionLink:
             room.questions.close()
         self._app.futures = [future for future in self._app.futures if future is not opened]
         self._share(larger)
-        room.open(larger, "Another run has been opened, or this one was turned back.")
+        room.open(larger, "Another run has been opened, or this one was rewound.")
 
     async def _leaves_work_behind(self, opened: Session) -> bool:
         """Return whether something of the class would stay behind, and the teacher hasn't chosen that by branching."""
@@ -287,10 +287,10 @@ class _SessionLink:
 
 def _build_move_question(*, is_earlier: bool) -> Form:
     if is_earlier:
-        lead = "The class has a later network. If it goes on in this run, the payments made since then stay behind."
+        lead = "The class has a newer network. If it continues in this run, the payments made since then stay behind."
         return Form("Take the class back?", lead, button="Go back", way_back="esc keep the newer network")
     lead = (
-        "If the class goes on in this network, it keeps its answers, but its coins and payments stay behind. "
+        "If the class moves to this network, it keeps its answers, but its coins and payments stay behind. "
         f"If you only visit this one, the class is on hold until you press {name_key('run.own')}."
     )
     return Form("Take the class along?", lead, button="Take it along", way_back="esc only visit")
@@ -319,7 +319,9 @@ def _start(app: "Program", session: Session) -> None:
     if missing := room.members.accounts.explain_missing_keys():
         app.show_notice(missing, "warning")
     if find_payee(host.world, host.now_us):
-        app.show_notice("Mining into your wallet ends when the first person joins, so that the podium stays fair.")
+        app.show_notice(
+            "Mining rewards stop going to your wallet when the first person joins, so that the podium stays fair."
+        )
     server = Server(build_api(host, access, {*LOOPBACK, *names}, room))
     link = _SessionLink(app, room)
     room.on_new_class = link.drop_class

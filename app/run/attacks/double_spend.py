@@ -39,7 +39,7 @@ _SENTENCES: Final = {
     PurchasePhase.REVERSED_BY_NETWORK: "The other miners have built a longer chain " + _LOSS,
     PurchasePhase.FOOLED: (
         "{Victim} has handed over the goods, and still sees only {the_thief}'s chain. "
-        "On everyone else's, the {coins} coins are gone."
+        "On everyone else's chain, the {coins} coins are gone."
     ),
     PurchasePhase.SURVIVED_ECLIPSE: (
         "{Thief} was unlucky: the chain with the payment became the longest. {Victim} keeps the {coins} coins."

@@ -61,7 +61,8 @@ def _describe_newcomer(world: World, command: c.LongRange, fault: ActiveFault, a
     others = sum(node != newcomer for node in strays)
     stayed = f"So do {others} other nodes." if others else "Nodes that stayed online ignore it."
     if newcomer in strays:
-        text = f"The old keys have signed a second history. The newcomer {name} mistakes it for the real one. {stayed}"
+        text = f"The attacker forged a history with the old keys. The newcomer {name} mistakes it for the real one."
+        text += f" {stayed}"
         return AttackStatus(text, has_succeeded=True)
     checkpoint = ", and checks it against its trusted checkpoint" if command.checkpoint else ""
     return AttackStatus(f"The newcomer {name} asks the attacker for the history{checkpoint}. It has not been fooled.")
@@ -76,7 +77,7 @@ def _has_joined(world: World, newcomer: int, earlier: list[ActiveFault], at_us: 
 def _describe_producers(world: World, fault: ActiveFault, at_us: TimeUs) -> AttackStatus:
     if at_us < fault.until_us:
         left = f"{plural(len(fault.nodes), 'block producer')} of {world.node_count}"
-        return AttackStatus(f"{left} have left and sold their old keys. Their turns to make a block stay empty.")
+        return AttackStatus(f"{left} have left and sold their old keys. No blocks are made in their turns.")
     real = [record for record in world.tree.records if fault.since_us < record.published_us < fault.until_us]
     lost = sum(not is_ancestor(world, block, world.get_canonical(at_us)) for block in real)
     text = "The buyer of the old keys signs a second history, in which the sellers never left."
@@ -89,7 +90,7 @@ def _describe_producers(world: World, fault: ActiveFault, at_us: TimeUs) -> Atta
 ATTACK: Final = Attack(
     name="old-keys",
     title="Rewrite history",
-    summary="Former validators' keys sign a second history.",
+    summary="An attacker forges a history with former validators' keys.",
     scenario="attack-long-range",
     defence="under Tendermint, the newcomer trusts a recent checkpoint",
     begins="old-keys",

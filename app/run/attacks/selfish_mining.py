@@ -47,7 +47,7 @@ ATTACK: Final = Attack(
     name="selfish-mining",
     title="Mine selfishly",
     summary=(
-        "A pool hides its blocks to waste others' work. With over a third of the hash rate, no defence here stops it."
+        "A pool hides its blocks to waste others' work. No defence here stops one with over a third of the hash rate."
     ),
     scenario="attack-selfish-mining",
     earlier_defence=f"the pool has only {EARLIER_SMALL_POOL} % of the hash rate",

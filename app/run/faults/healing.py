@@ -114,12 +114,12 @@ def describe_remains(world: World) -> str:
     lags = [name([cure.node]) for cure in cures if isinstance(cure, c.SetLag)]
     lags += [f"the link between {name([cure.node, cure.other])}" for cure in cures if isinstance(cure, c.SetLinkLag)]
     if lags:
-        sentences.append(f"The scenario's lag remains on {join_names(lags)}.")
+        sentences.append(f"The lag set by the scenario still applies to {join_names(lags)}.")
     attackers = {c.get_node(ending) for ending in list_endings(world)} - {-1}
     if attackers:
         sentences.append(f"The attack by {name(sorted(attackers))} remains. Search the menu for “End the attack”.")
     if dishonest := [node for node in list_dishonest(world, world.now_us) if node not in attackers]:
-        sentences.append(f"The protocol is still being broken by {name(dishonest)}.")
+        sentences.append(f"The dishonest behaviour of {name(dishonest)} continues.")
     faults = (command for command in world.history.commands.values() if isinstance(command, c.Fault))
     lasting = (fault for fault in faults if not isinstance(fault, c.PassingFault))
     sentences += [f"The rule change “{write_fault(fault)}” can't be healed." for fault in lasting]

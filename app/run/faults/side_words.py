@@ -32,12 +32,14 @@ _COURSES: Final[dict[Course, _Words]] = {
         "Blocks are still made, but they don't become final.",
     ),
     "running out": _Words(
-        "runs out", "{who} run{s} out of turns with {held}.", "The chain halts once the others have used their turns."
+        "runs out",
+        "{who} run{s} out of turns to sign with only {held}.",
+        "The chain halts once the others have used their turns.",
     ),
     "waiting": _Words("waits", "{who} wait{s} with {held}.", "The chain has halted."),
     "marginal": _Words(
         "stalls",
-        "{who} can hardly finalise blocks with {held}.",
+        "{who} can barely finalise blocks with {held}.",
         "The margin is so narrow that blocks rarely become final.",
     ),
     "late": _Words(

@@ -210,7 +210,9 @@ class ProtocolSwitch:
             if reason not in known:
                 self._left_out[f"an event of the scenario ({reason})"] += 1
         if self._mining_refusal:
-            self.notes.append(f"Mining into your wallet wasn't carried over. {to_sentence(self._mining_refusal)}")
+            self.notes.append(
+                f"Mining rewards no longer go to your wallet in this run. {to_sentence(self._mining_refusal)}"
+            )
         if self._stand_in_units:
             coins = format_coins(self._stand_in_units, self.original.world.setup.ledger, 4)
             self.notes.append(f"The faucet sent you {coins} to replace the coins that you had mined.")

@@ -29,7 +29,7 @@ _MEANINGS: Final[dict[Source, str]] = {
     "block reward": "",  # its rule says it
     "uncle reward": "A block that lost a fork still earns part of the subsidy if a later block names it as an uncle.",
     "reward": "The protocol pays this on top of the subsidy.",
-    "withdrawal": "Stake returns to its owner some time after it was withdrawn.",
+    "withdrawal": "Stake is returned to its owner some time after it is withdrawn.",
     "set balance": "A test changed the balance directly, without a transaction.",
 }
 

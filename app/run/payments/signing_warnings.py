@@ -138,7 +138,7 @@ def _describe_dead_ends(
 ) -> dict[Address, str]:
     """Return a sentence for each recipient from which nothing may ever come back."""
     texts = {
-        contract: f"{holders.describe(contract)} is a contract. It gives you nothing for a plain payment, and the "
+        contract: f"{holders.describe(contract)} is a contract. You get nothing in return for a plain payment, and the "
         f"{asset} may be stuck there for good. Call one of its functions instead."
         for contract in effects.keepers
     }

@@ -305,11 +305,12 @@ def _describe_hindrance(reason: reasons.Hindrance, world: World) -> str:
         case reasons.Outbid(rank, waiting, blocks):
             if blocks is None:
                 return (
-                    f"It is number {rank} of {waiting} waiting, and transactions with higher tips will fill the next "
+                    f"It is number {rank} of {waiting} in the queue, and those with higher tips will fill the next "
                     "blocks."
                 )
             return (
-                f"It is number {rank} of {waiting} waiting, and higher tips go first. Its turn is {blocks} blocks away."
+                f"It is number {rank} of {waiting} in the queue, and higher tips go first. "
+                f"Its turn is {blocks} blocks away."
             )
         case reasons.CrowdedOut(capacity):
             return (
@@ -325,7 +326,7 @@ def _describe_course(reason: reasons.UsualCourse, world: World) -> str:
         case reasons.NextBlock(rank, waiting):
             if waiting == 1:
                 return "It is the only one waiting, and fits into the next block."
-            return f"It is number {rank} of {waiting} waiting, and fits into the next block."
+            return f"It is number {rank} of {waiting} in the queue, and fits into the next block."
         case reasons.NotReceived(node):
             return f"{_name(world, node)} has not received it yet."
         case reasons.ManualMining():

@@ -107,7 +107,9 @@ class Board:
         self.title = title
         self.grid_rule = ""
         self.fields: list[NamedValue] = []
-        self.grid = Grid(empty="This protocol has no votes or turns to show. See the list of members for its blocks.")
+        self.grid = Grid(
+            empty="This protocol has no votes or turns to show. The list of members shows who has made blocks."
+        )
         self.votes: Votes | None = None
         self.side_notes: Sequence[str] = ()
         """For each side, a few words that only this protocol has, such as its leader."""

@@ -66,7 +66,9 @@ def list_changes(world: World, node: int) -> Iterator[NodeChange]:
         value="50",
     )
     yield NodeChange(
-        "Unstake", "You withdraw your stake; it is paid out later.", build_action=lambda _, voter: Exit(voter)
+        "Unstake",
+        "Your stake is being withdrawn and will be paid out later.",
+        build_action=lambda _, voter: Exit(voter),
     )
 
 
@@ -263,12 +265,12 @@ BITSHARES: Final = Presentation(
         turn=("slot", "next"),
         progress=("proposed", "irreversible"),
     ),
-    suits=("open networks", "For open networks such as EOS, where a few elected producers make the blocks."),
+    suits=("open networks", "It suits open networks such as EOS, where a few elected producers make the blocks."),
     summary="rules of BitShares",
     role="candidate",
     producer="producer",
     seal="signed by the scheduled producer",
-    joining="The faucet stakes for {name}, effective at the next vote count.",
+    joining="The faucet funds {name}'s stake, effective at the next vote count.",
     leaving="{name} gets its stake back at the next vote count.",
     unpunished="there is no penalty unless voters elect others.",
     describe_weight=lambda record: (

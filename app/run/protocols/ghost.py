@@ -62,7 +62,7 @@ PRESENTATION = Presentation(
     wording=Wording(made="mined", turn=("next block",)),
     suits=(
         "open networks",
-        "For open networks whose miners find a block every few seconds, as Ethereum's did until 2022.",
+        "It suits open networks whose miners find a block every few seconds, as Ethereum's did until 2022.",
     ),
     summary="stale blocks count as uncles",
     beginning="The miners are looking for the first block.",

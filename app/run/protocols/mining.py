@@ -54,7 +54,7 @@ def describe_cost(world: World, record: BlockRecord, head: BlockRecord) -> str:
     if not rate:
         return f"To undo it, a rival chain needs more than {format_hashes(work)} of work."
     span = format_span(work * SECOND // rate)
-    return f"To undo it, a rival chain needs more work than all miners together do in {span}."
+    return f"To undo it, a rival chain needs more work than all miners combined can do in {span}."
 
 
 def _get_running_rates(sides: Iterable[Side]) -> dict[int, int]:

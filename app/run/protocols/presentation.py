@@ -29,7 +29,7 @@ from chain.units import Address, TimeUs
 
 TEXTS: Final = """
 head: consensus/fork-choice
-A node builds on the heaviest branch it knows. Of equally heavy branches, it keeps the first it saw.
+A node builds on the heaviest branch it knows. In a tie, it keeps the branch that it saw first.
 
 proposer:
 The protocol decides whose turn it is.
@@ -181,7 +181,7 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """What a light client can verify from a header alone."""
     nonce: str = "unused here"
     """Purpose of a header's nonce."""
-    joining: str = "The faucet stakes for {name}."
+    joining: str = "The faucet funds {name}'s stake."
     leaving: str = "{name} gets its stake back."
     """Effects of a deposit and of an exit."""
     unpunished: str = ""

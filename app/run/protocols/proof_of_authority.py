@@ -281,7 +281,7 @@ AURA: Final = Presentation(
     wording=Wording(made="sealed", turn=("in turn",), progress=("in turn",)),
     suits=(
         "private networks",
-        "For companies that know each other, and for test networks: a few named signers make the blocks.",
+        "It suits test networks and companies that know each other. A few named signers make the blocks.",
     ),
     summary="Aura",
     role="signer",
@@ -329,7 +329,7 @@ PRESENTATION: Final = replace(
     choose=lambda rules: AURA if isinstance(rules, AuraRules) else None,
     texts=f"""{AURA.texts}
 head: consensus/fork-choice
-A node builds on the known branch with the highest total difficulty. Of equal branches, the shorter one wins, then the
+A node builds on the known branch with the highest total difficulty. In a tie, the shorter branch wins, then the
 one whose last signer was in turn most recently, then the one with the smaller hash.
 
 proposer: clique/signer

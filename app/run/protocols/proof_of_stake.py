@@ -361,10 +361,10 @@ PRESENTATION = Presentation(
     wording=Wording(
         confirming="attesting", final="finalized", turn=("slot", "next"), progress=("justified", "finalized")
     ),
-    suits=("open networks", "For open networks such as Ethereum, which anyone can join with a deposit."),
+    suits=("open networks", "It suits open networks such as Ethereum, which anyone can join with a deposit."),
     summary="Gasper",
     seal="slot, proposer and signature; attestations as far as headers carry them",
-    joining="The faucet stakes for {name}. New validators wait in a queue.",
+    joining="The faucet funds {name}'s stake. New validators wait in a queue.",
     leaving="{name} joins the exit queue and leaves when its turn comes.",
     is_compared=True,
     describe_weight=lambda record: (
@@ -387,7 +387,7 @@ Drawn from all validators by stake for each slot. Earlier proposers each add to 
 choose its contribution, but one can bias the draw by withholding its block, at the cost of the block's reward.
 
 final: consensus/finality
-Two thirds of the stake voted for it twice in a row. To undo it, a third of all stake must sign contradicting votes and
+Two thirds of the stake voted for it twice in a row. To undo it, a third of all stake must sign conflicting votes and
 be slashed. One exception: in a partition that outlasts the inactivity leak, both sides can finalize without
 slashing.
 

@@ -66,7 +66,7 @@ PRESENTATION = Presentation(
     rank=1,
     clock_rule=ClockRule("Bitcoin rejects blocks over 2 hours ahead of a node's clock", 2 * HOUR, ACCEPTS_EARLY_BLOCKS),
     wording=Wording(made="mined", turn=("next block",)),
-    suits=("open networks", "For open networks such as Bitcoin, which anyone can join by mining."),
+    suits=("open networks", "It suits open networks such as Bitcoin, which anyone can join by mining."),
     beginning="The miners are looking for the first block.",
     seal="the hash meets the target, the difficulty follows from the headers",
     nonce="found by trying",
@@ -80,7 +80,7 @@ PRESENTATION = Presentation(
     draw=draw,
     texts=f"""{TEXTS}
 head: consensus/fork-choice
-A node builds on the known branch with the most work. Of equally heavy branches, it keeps the first it saw.
+A node builds on the known branch with the most work. In a tie, it keeps the branch that it saw first.
 
 proposer: proof-of-work/target
 The first miner to find a valid nonce. Each miner finds blocks in proportion to its share of the hash rate, but the next
@@ -100,7 +100,7 @@ the simulator searches for the nonce with an easier target; the waiting times ar
 
 retarget: proof-of-work/bits
 After a set number of blocks, the target is adjusted to the time they took, at most by a factor of four, so that blocks
-keep coming at the same pace. Blocks found on command took no work, and don't raise the difficulty.
+keep coming at the same pace. Blocks mined on request take no work and don't raise the difficulty.
 
 no retarget: proof-of-work/bits
 This scenario keeps the difficulty as it is.

@@ -200,7 +200,7 @@ PRESENTATION: Final = Presentation(
     wording=Wording(made="appended", confirming="replicating", final="committed", turn=("leader",), progress=("log",)),
     suits=(
         "one company",
-        "For one company, or several that trust each other: it tolerates crashes, but not dishonest members.",
+        "It suits one company, or several that trust each other. It tolerates crashes, but not dishonest members.",
     ),
     summary="survives crashes, trusts its members",
     final=("by majority", "final at once"),

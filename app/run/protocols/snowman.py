@@ -158,7 +158,7 @@ PRESENTATION: Final = Presentation(
     wording=Wording(confirming="polling", final="accepted", turn=("window",), progress=("polls",)),
     suits=(
         "open networks",
-        "For open networks of many validators, such as Avalanche, whose blocks are final within seconds.",
+        "It suits open networks with many validators, such as Avalanche, whose blocks are final within seconds.",
     ),
     summary="polls of random peers",
     final=("accepted", "accepted"),

@@ -259,12 +259,12 @@ PRESENTATION: Final = Presentation(
     wording=Wording(confirming="voting", final="decided", turn=("proposer",), progress=("prevotes", "precommits")),
     suits=(
         "several companies",
-        "For companies that don't trust each other: it is safe while less than a third of the power is dishonest.",
+        "It suits companies that distrust each other, and is safe if cheaters hold under a third of the votes.",
     ),
     final=("decided", "final at once"),
     beginning="The validators are about to vote on the first block.",
     seal="the proposer and the votes of two thirds, as far as headers carry them",
-    joining="The faucet stakes for {name}, effective two blocks later.",
+    joining="The faucet funds {name}'s stake, effective two blocks later.",
     leaving="{name} gets its stake back, and leaves two blocks later.",
     is_compared=True,
     describe_cost=lambda _world, record, _head: _describe_third((record.parent or record).state),
@@ -303,7 +303,7 @@ enough, because two majorities might overlap only in dishonest validators who vo
 
 locked: tendermint/evidence
 A validator that precommits a block is locked on it. In later rounds it prevotes nothing else, unless two thirds have
-prevoted another block since. So no two blocks are decided at one height, unless a third or more lie.
+prevoted another block since. So no two blocks are decided at one height, unless a third or more cheat.
 
 running: tendermint/proposer
 If a third of the power is offline, there is no quorum. The chain halts instead of forking, and resumes as soon as

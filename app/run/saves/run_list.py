@@ -147,7 +147,7 @@ class RunList:
         if is_run and row.run is not None and row.run.tag.id == self.own_id:
             what = f"This is your own network. {what}"
         if is_run and row.run is not None and is_open(self._saves.directory, row.run.tag.id):
-            return f"{what} is open in another chainroom, which will save it again. Close it there first. {stays}"
+            return f"{what} is open in another window, which will save it again. Close it there first. {stays}"
         return f"{what} will be deleted permanently{loss}. {stays}\n\n{class_left}".rstrip()
 
     def _add_rows(self, rows: Sequence[Row]) -> None:

@@ -37,7 +37,7 @@ ABOUT = {
     "NetworkView": "This screen shows where the nodes are, what travels between them, and what one node sees.",
     "NodePanel": "This panel shows one node's head, hash rate, mempool, peers, rewards and latest events.",
     "LiveStrip": (
-        "The chain grows to the right. A dot is a transaction, and ◆ one of yours. ★ marks a block that you have "
+        "The chain grows to the right. A dot is a transaction, and ◆ marks one of yours. ★ marks a block that you have "
         "mined. ✔ marks a final block, and ′ one that is not on the chain. Dashed boxes are still to come. Parallel "
         "rows show a fork, and letters distinguish blocks at the same height."
     ),

@@ -24,7 +24,7 @@ def open_own(app: Program) -> None:
     elif attacked_us := describe_attack(app.world, session.cursor_us).since_us:
         session.is_playing = False
         session.seek(attacked_us - 1)
-        way = f"Press {describe_way(app, 'run.branch')} to continue from here, or {NOW_KEY} to return to now."
+        way = f"Press {describe_way(app, 'run.branch')} to continue from here, or {NOW_KEY} to return to the present."
         app.show_notice(f"This is your network before the attack. {way}")
         app.show()
     else:  # perhaps because of a first press that took its time

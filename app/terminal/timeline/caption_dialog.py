@@ -101,7 +101,7 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
     ]
     title = f"Bookmark at {format_clock(bookmark.time_us)}"
     form = Form(title, _describe(session, bookmark, location), fields, "Save", act=save, others=others)
-    form.main.tooltip = "Keep the caption with this bookmark."
+    form.main.tooltip = "Save the caption with this bookmark."
     return form
 
 

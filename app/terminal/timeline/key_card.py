@@ -116,7 +116,9 @@ def build_key_card(app: WalletProgram, account: WalletAccount, phrase: Secret[st
     making = KeyMaking(_list_stages(app, account, phrase))
     coins = app.payments.compute_account(account.address).balance.spendable
     sent = f"has sent {format_coins(coins, app.ledger)}" if coins else "is sending coins"
-    lead = f"A faucet {sent} to this address. The coins are simulated, but the key is real: only it can spend them."
+    lead = (
+        f"A faucet {sent} to this address. The coins are simulated, but the key is real, and you need it to spend them."
+    )
     reveal = FormButton("Reveal or mask", making.toggle, "r")
     fields = [making, Static(lead, classes="lead", markup=False)]
     return Dialog(Form("Your throwaway key", "", fields, button, others=[reveal]))

@@ -71,8 +71,8 @@ class OpenDialog(ChoiceDialog):
         self._opener = FormButton("Open", self._choose_line, ENTER, compact=True, variant="primary")
         buttons = [
             self._compare,
-            FormButton("Delete", self._delete_line, "f8", compact=True, tooltip="Delete this run or save."),
-            FormButton("Rename", self._ask_for_name, "f2", compact=True, tooltip="Rename this run or save."),
+            FormButton("Delete", self._delete_line, "f8", compact=True, tooltip="Delete the selected item."),
+            FormButton("Rename", self._ask_for_name, "f2", compact=True, tooltip="Rename the selected item."),
             self._presenter,
             self._other,
             self._opener,

@@ -39,8 +39,8 @@ class CreateWallet(Dialog):
             super().__init__(self._show_words(self._kept, "english"))
             return
         lead = (
-            "A wallet keeps the key to your coins. You write the key down as words: anyone who has them can take the "
-            "coins, and if you lose them, no one can help you. The coins are simulated, so 12 words are enough."
+            "A wallet holds the key to your coins. You back it up by writing down a list of words. Anyone with that "
+            "list can take the coins, and no one can replace it. The coins are simulated, so 12 words are enough."
         )
         languages = [(name, name) for name in BIP39_LANGUAGES]
         language = Field("language", "language", "english", choices=languages, classes="")

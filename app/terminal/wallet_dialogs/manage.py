@@ -32,7 +32,7 @@ from chain.wallet.mnemonic import check_phrase
 from chain.wallet.secret import Secret
 
 DELETE_WORD: Final = "delete"
-OF_LESSON: Final = "This is the lesson's account. You sign for it in the lesson."
+OF_LESSON: Final = "This is the lesson's account. Its transactions are signed within the lesson."
 
 
 def need_account(app: WalletProgram) -> WalletAccount:
@@ -358,7 +358,7 @@ class RevealDialog(Dialog):
         async def open_file(values: Values) -> Form:
             phrase, passphrase = await run_beside(wallets.keystore.reveal_phrase, values["password"])
             has_passphrase = bool(passphrase.reveal())
-            note = "This wallet also has a passphrase, which is not shown. Without it, these words open another wallet."
+            note = "This wallet also has a passphrase (not shown). Without it, these words open a different wallet."
             lead = note if has_passphrase else "This wallet has no passphrase."
             grid = WordGrid(phrase, is_revealed=True)
             return WordsForm(title, lead, grid, button="Done", act=lambda _: True, result=True)

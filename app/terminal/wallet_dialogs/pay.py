@@ -61,10 +61,10 @@ WATCH_SPEED: Final = 2.0
 """Virtual seconds per second while the user's payment is pending in a lesson."""
 WATCH_EVERY_S: Final = 0.1
 _REPLACING: Final = {
-    True: "This sends a tiny amount to yourself, with the same nonce {nonce} and a higher fee. Only one of the two "
+    True: "This sends a tiny amount to yourself, with the same nonce ({nonce}) and a higher fee. Only one of the two "
     "transactions can get into a block, and nodes keep the one with the higher fee.",
     False: (
-        "This replaces the payment with one that has the same nonce {nonce} and a higher fee. Only one of the two can "
+        "This replaces the payment with one using the same nonce ({nonce}) and a higher fee. Only one of the two can "
         "get into a block, and nodes keep the one with the higher fee."
     ),
 }

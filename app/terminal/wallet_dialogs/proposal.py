@@ -59,7 +59,9 @@ class ProposalDialog(Dialog):
         rows = [self._build_sender(app), *build_review(app, proposal.transaction), *self._build_signers()]
         if app.wallets.unsent.list_rivals(proposal):
             nonce = proposal.transaction.nonce
-            conflict = f"Another unsent payment from this account also has nonce {nonce}. At most one can be paid."
+            conflict = (
+                f"Another unsent payment from this account also has nonce {nonce}. Only one of them can go through."
+            )
             rows.insert(0, ("▲ nonce", [(conflict, "warning")]))
         cells = min(84, app.size.width)
         preview = app.contract_lookup.preview(proposal.policy.address, proposal.transaction)

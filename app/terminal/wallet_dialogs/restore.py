@@ -359,7 +359,7 @@ class RestoreWallet(Dialog):
             return account
 
         lead = "Type the words in order, separated by spaces, or paste the whole phrase into the first field."
-        lead += " Coins here are simulated, so don't use the phrase of a wallet with real ones."
+        lead += " Coins here are simulated, so don't use a phrase that protects real funds."
         lead += f" {NOT_RESTORED}"
         if wallets.exists:
             lead += " Your existing wallets stay unchanged."

@@ -339,7 +339,7 @@ class SendForm(Vertical):
                 return self._read_coins(recipient, name, number)
             return self._read_tokens(recipient, name, number, holding), ""
         except OtherUnit as error:
-            way = " Press ↓ in the amount for a list." if self.holdings else ""
+            way = " Press ↓ in the amount field for a list." if self.holdings else ""
             return None, f"✖ This account has no {error.unit} to pay with.{way}"
         except ChainroomError as error:
             return None, f"✖ {explain_mistake(error, 24)}"

@@ -38,7 +38,7 @@ class QrCode(CanvasWidget):
     def show(self, text: str, room: int) -> None:
         """Update the text. Where there is no room for the usual margin, cameras need only a part of it."""
         codes = (get_qr_rows(text, border=border) for border in (4, 3, 2, 1))
-        self._rows = next((rows for rows in codes if len(rows) <= room), ["A taller window shows the code."])
+        self._rows = next((rows for rows in codes if len(rows) <= room), ["Enlarge the window to see the code."])
         self.refresh(layout=True)
 
     def get_content_width(self, *_: Any) -> int:

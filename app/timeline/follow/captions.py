@@ -113,7 +113,7 @@ class Captioner:
         news = describe_why(self.view)
         match self.view.ending:
             case reasons.NodeRefusal(rule, _):
-                news = f"{news} No other node has heard of it, and it costs no fee."
+                news = f"{news} No other node has seen it, and no fee is charged."
                 return Caption(f"Refused by {self.node}", "bad", news, get_advice(rule))
             case reasons.Replaced():
                 return Caption("Replaced", "bad", news, "An account can use each nonce only once in the chain.")
@@ -128,7 +128,7 @@ class Captioner:
         city = world.network.places[block.origin].city
         role = get_presentation(world).producer or describe_role(world, block.origin)
         news = f"{role.capitalize()} {name_maker(world, block)} in {city} put it into the block, {company}."
-        lesson = self._describe_fork(block) or "Now the block spreads, and each node checks it."
+        lesson = self._describe_fork(block) or "The block now spreads, and each node checks it."
         reached = self._count_nodes("reached", world.spreads[block.hash].count_known(self.at_us))
         title = f"{self.wording.made.capitalize()} in block {name_block(world, block, self.at_us)}"
         return Caption(title, "good", news, lesson, (reached,))

@@ -105,7 +105,7 @@ def explain(readings: Readings, item: Item) -> Explanation | None:
     if weakest := describe_weakest(readings, grade):
         lead = "The grade is capped, because" if grade.is_capped else "Its weakest part:"
         sentences.append(f"{lead} {weakest}.")
-    sentences.append(f"Below are its points, and their change since block {readings.half}.")
+    sentences.append(f"Below are its points and how they have changed since block {readings.half}.")
     numbers = [(part.name.replace("_", " "), str(part)) for part in grade.parts]
     numbers += [(name.replace("_", " "), f"not counted: {readings.now[name]}") for name in grade.unmeasured]
     return Explanation(item, numbers=tuple(numbers), text=" ".join(sentences).strip())

@@ -23,7 +23,7 @@ class Finding(NamedTuple):
     blocks: tuple[BlockRecord, ...] = ()
 
 
-UNHARMED: Final = Finding("The grades show little harm so far.")
+UNHARMED: Final = Finding("The grades are barely affected so far.")
 
 
 class NetworkVerdict(NamedTuple):

@@ -196,7 +196,7 @@ class Race:
         if self._interval_us is None:
             lead = f"Nobody mines until you press {name_key('do.mine')}, which lets the selected miner find a block."
         elif self._running:
-            lead = f"Any try can win, and near misses don't count. The miners have {format_hashes(self._total)}/s."
+            lead = f"Any attempt can win, and near misses don't count. The miners have {format_hashes(self._total)}/s."
         else:
             lead = "No block will be found until a miner runs again."
         real = self.next.real_work
@@ -205,7 +205,7 @@ class Race:
             return f"{lead} Scaled: {simulated}, but this run computes none, and accepts any hash."
         if real >= self.next.work:
             return f"{lead} The hashes are real, and one in {format_count(real)} meets the target."
-        easier = f"These hashes are real, so their target is easier: 1 in {format_count(real)} meets it."
+        easier = f"These hashes are real, but use an easier target: 1 in {format_count(real)} meets it."
         return f"{lead} Scaled: {simulated}. {easier}"
 
 

@@ -116,7 +116,7 @@ def build_proof_page(proof: Proof) -> Page:
         title="Proof",
         state=state,
         tone=tone,
-        meaning="Verified from the document alone, like chainroom verify-proof. x: save · k: change a digit",
+        meaning="It was verified from the document alone, as chainroom verify-proof does. x: save · k: change a digit",
         fields=(
             NamedValue("result", "result", result, tone, has_why=True),
             NamedValue("block", "block", block, "accent", entity=Entity("block", bytes.fromhex(block))),

@@ -48,7 +48,7 @@ _MEANINGS: Final = {
     "authorizations": "Accounts that delegate to a contract's code, with their signatures (EIP-7702).",
     "v": "Identifies which of two possible keys signed. Legacy transactions add the chain ID to it (EIP-155).",
     "r": "The first half of the signature: a point on the curve secp256k1.",
-    "s": "The second half of the signature. The sender's address follows from v, r and s.",
+    "s": "The second half of the signature. The sender's address is derived from v, r and s.",
     "signature": "Ed25519, 64 bytes: a point and a number that only the key's owner can find for these bytes.",
     "contract": "The contract that is called.",
     "value": "The number of units sent with the call.",
@@ -158,7 +158,7 @@ def explain_part(part: ByteRange) -> Explanation:
         ("bytes", part.data[:32].hex() + ("…" if len(part.data) > 32 else "")),
         ("value", part.value[:64]),
     )
-    return Explanation(f"Bytes of {part.name}", "", numbers, part.meaning or "A field of the value.")
+    return Explanation(f"Bytes of {part.name}", "", numbers, part.meaning or "One of this value's fields.")
 
 
 def build_raw_table(value: msgspec.Struct) -> Table[tuple[ByteRange, int]]:

@@ -117,7 +117,7 @@ def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
     meaning = (
         f"The network continued with #{winner.height} {shorten_hash(winner.hash)}. {describe_earning(known, record)} "
         "Its transactions returned to the mempools unless the other branch includes them. The mark ′ indicates a "
-        "block that does not count. It moves to the rival block if that one loses."
+        "block that does not count. If this branch wins after all, the rival block gets the mark instead."
     )
     return BlockStatus("stale", 0, "stale", meaning)
 

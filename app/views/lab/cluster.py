@@ -53,7 +53,7 @@ def work_on_cluster(tasks: Iterable[T], work: Callable[[T], R], address: str) ->
             yield from _Cluster(client, address).work_on(tasks, work)
         except distributed.KilledWorker:
             raise WorkInterrupted(
-                "Several Dask workers ended while they worked on the same run, perhaps for lack of memory."
+                "Several Dask workers crashed while working on the same run, perhaps for lack of memory."
             ) from None
         except (CancelledError, OSError, distributed.client.ClosedClientError):
             raise WorkInterrupted(f"The connection to the Dask scheduler at {address} was lost.") from None

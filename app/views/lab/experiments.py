@@ -189,7 +189,7 @@ BAR_CELLS: Final = 10
 def summarize_scores(scores: Sequence[Score], caption: str = "") -> ExperimentResult:
     """Return the time to finality under each protocol."""
     failures = describe_failed_runs(scores)
-    text = f"{plural(len(scores), 'protocol')} compared. Press enter for all figures."
+    text = f"{plural(len(scores), 'protocol')} compared. Press enter to see all figures."
     if len(failures) > 1:
         failures = [f"Safety or liveness failed under {len(failures)} protocols."]
     return ExperimentResult(

@@ -99,7 +99,7 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
         help_ = f"{name} is switched off: it neither sends nor receives."
         yield NodeChange("Stop", help_, [c.StopNode(node)])
     else:
-        yield NodeChange("Start", f"{name} is switched on again and catches up.", [c.StartNode(node)])
+        yield NodeChange("Start", f"{name} is switched on again and is catching up.", [c.StartNode(node)])
 
 
 def parse_hash_rate(text: str) -> int:

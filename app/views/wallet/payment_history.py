@@ -308,7 +308,7 @@ _EXPLAIN: Final[dict[State, str]] = {
         "{view.nodes_reached} of {nodes} nodes have received it and checked its signature, nonce, balance and fee. "
         "{why}"
     ),
-    "queued": "The node has it, but it cannot be in the next block. {why}",
+    "queued": "The node has it, but it can't go into the next block. {why}",
     "replaced": "{why} A nonce can be used only once, so neither its amount nor its fee was paid.",
     "expired": "{why} No coins moved. Try again with a higher fee.",
     "refused": "The node refused it, so it never reached the network and nothing was paid. {why}",

@@ -280,7 +280,7 @@ class Wallets:
         if not self.exists and self.throwaway is None:
             return self.take_account()
         if self.throwaway is None:
-            raise ChainroomError("You have a wallet, so add the account to it.")
+            raise ChainroomError("You already have a wallet, so add the account there.")
         number = len(self._all)
         key = self._get_unlocked().derive(get_path(number, DEFAULT_PRESET))
         label = f"Throwaway {number + 1}" if number else "Throwaway"

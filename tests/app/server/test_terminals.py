@@ -302,7 +302,7 @@ async def test_a_terminal_rewinds_with_the_class(host: SessionHost, room: Classr
         await room.go_back(MINUTE)
         assert host.now_us == left - MINUTE
         await wait_until(lambda: joined.session is not None and joined.session.now_us < 5 * MINUTE)
-        await wait_until(lambda: any("turned back" in notice for notice in joined.notices))
+        await wait_until(lambda: any("rewound" in notice for notice in joined.notices))
         room.host.session.is_playing = True
         await wait_until(lambda: joined.session is not None and joined.session.simulation.world.tables.owners != {})
         assert not any("different runs" in notice for notice in joined.notices)
@@ -329,7 +329,7 @@ async def test_a_terminal_reconnects_to_a_restarted_server(
         server.should_exit = True
         await serving
         listener.close()
-        await wait_until(lambda: shows(joined, "no class", "This terminal continues by itself when it is back."))
+        await wait_until(lambda: shows(joined, "no class", "This terminal will reconnect automatically."))
         joined.session.is_playing = True
         await wait_until(lambda: not joined.session.is_playing)
         assert shows(joined, "no class")

@@ -33,7 +33,7 @@ async def test_follows_a_run_that_another_process_writes(still_app: type[Chainro
             go_on(seconds, page)
             await wait_until(lambda seconds=seconds: app.session and app.session.now_us >= seconds * SECOND - 1)
             await wait_until(lambda page=page: app.home.get_view().id == page)
-        assert not any("run of its own" in str(notification.message) for notification in app._notifications)
+        assert not any("has its own run" in str(notification.message) for notification in app._notifications)
         session.is_playing = False
         for node in (3, 5):  # two blocks at the same moment, shown one by one
             session.submit(MineBlock(node))

@@ -95,7 +95,9 @@ CASES = {
     replace: Account("replaced", "has the same nonce, 0, and is in block #"),
     skip_a_nonce: Account("queued", "It has nonce 1 and is waiting for nonce 0, which the node has not received."),
     spend_twice: Account("queued", "but the sender has only 29.9"),
-    bid_low: Account("pending", "It is number 21 of 21 waiting, and higher tips go first. Its turn is 3 blocks away."),
+    bid_low: Account(
+        "pending", "It is number 21 of 21 in the queue, and higher tips go first. Its turn is 3 blocks away."
+    ),
     cap_low: Account("queued", "but the base fee is"),
     stop_validators: Account("pending", "6 of 12 validators are off, and 9 must vote."),
     split: Account("pending", "separates 3 of 12 nodes from the rest. That side has 3 of 12 validators, and 9 must"),

@@ -130,5 +130,5 @@ def test_it_is_shared_and_carried_over_to_other_miners_only(protocol: str, notes
     assert is_reproduced(write_line(run, run.now_us), run)
     switch = ProtocolSwitch(run, protocol)
     list(switch.iter_steps())
-    assert sum("wasn't carried over" in note for note in switch.notes) == notes
+    assert sum("no longer go to your wallet" in note for note in switch.notes) == notes
     assert (ACCOUNT in switch.simulation.world.tables.proposers) == (not notes)

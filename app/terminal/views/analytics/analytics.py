@@ -325,5 +325,7 @@ class AnalyticsView(Panels, View):
         points = tuple(chart_export.DataPoint(*point) for point in curve.points)
         line = chart_export.DataSeries(curve.label, points, has_dots=False)
         text = chart_export.build_svg(curve.label, "minute", "", [line])
-        lead = f"The chart shows {plural(len(points), 'sampled moment')}. For every block, save the table instead."
+        lead = (
+            f"The chart shows {plural(len(points), 'sampled moment')}. To export every block, save the table instead."
+        )
         self.app.push_screen(build_save_dialog(f"{curve.label}.svg", text, lead=lead))

@@ -69,8 +69,8 @@ LISTS: Final = build_key_link(f"{name_key('go.panel')} contracts and library", n
 OF_LIBRARY: Final = "library "
 """In a location's subject, it comes before the name of a contract that is not deployed."""
 MOVED: Final = f"You are now in the network “{WORKSHOP}”, where one coin is 1 ether."
-NOT_DEPLOYED: Final = Story("Not deployed in this run. Read about it under About, or deploy it under Use.")
-OWN_CONTRACT: Final = Story("Your own contract. Call it under Use; its logs are under Events.")
+NOT_DEPLOYED: Final = Story("Not deployed in this run. Open the About tab to learn more, or the Use tab to deploy it.")
+OWN_CONTRACT: Final = Story("Your own contract. Call it in the Use tab, and see its logs in the Events tab.")
 
 
 class ContractsView(Panels, View):

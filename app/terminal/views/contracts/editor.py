@@ -207,7 +207,7 @@ class ContractEditor(Modal[NewContract]):
         if name in self._others:
             field.focus()
             raise Refused(
-                f"Another contract of yours is called {name}. Enter another name at the top, then compile again."
+                f"You already have a contract called {name}. Enter another name at the top, then compile again."
             )
         report("compiling …")
         return NewContract(await run_beside(compile_vyper, source, name))
@@ -215,7 +215,7 @@ class ContractEditor(Modal[NewContract]):
 
 LEAD = (
     "Enter the path of a Solidity or Vyper source or of an artifact, or paste Solidity or JSON.\n\n"
-    "Artifacts may come from solc, Vyper, Hardhat, Foundry, Truffle or Remix. To debug by line, take the file in "
+    "Artifacts may come from solc, Vyper, Hardhat, Foundry, Truffle or Remix. To debug line by line, use the file in "
     "build-info (forge build --build-info)."
 )
 NAMELESS = "contract"
@@ -244,7 +244,7 @@ class ArtifactDialog(Dialog):
             text = read_text(path, MAX_BUILD_BYTES)
         except (ChainroomError, ValueError) as error:
             why = error.describe() if isinstance(error, StorageError) else describe_error(error)
-            raise Refused(f"This file was not read: {why}. Check the path, or paste the file's content.") from None
+            raise Refused(f"This file couldn't be read: {why}. Check the path, or paste the file's content.") from None
         suffix = next((suffix for suffix in (".vy", ".sol", ".json") if has_suffix(path.name, suffix)), path.suffix)
         name = remove_suffix(path.name, suffix)
         if suffix == ".sol" or (suffix != ".vy" and _is_solidity(text)):

@@ -128,7 +128,7 @@ class SystemToolchain:
                 raise fail(f"npm could not download {package.spec}{reason}. Check your connection, and compile again.")
             archive = archives[0].read_bytes()
         if not package.is_archive(archive):
-            raise fail(f"Your npm registry sent a {package.spec} with the wrong hash, so it was not used.")
+            raise fail(f"The copy of {package.spec} from your npm registry had the wrong hash, so it was not used.")
         await asyncio.to_thread(self._store, package, archive)
 
     def _store(self, package: NpmPackage, archive: bytes) -> None:

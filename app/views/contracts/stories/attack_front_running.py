@@ -29,7 +29,7 @@ ATTACKS: Final = (
         function="reveal",
         is_success=False,
         stop=Breakpoint("sealed_puzzle", "reveal", '"not what you committed to"'),
-        clue="The commitment includes the solver's address: the same answer from anyone else has another hash.",
+        clue="The commitment includes the solver's address: the same answer from anyone else has a different hash.",
         due_us=SEALED_US,
     ),
 )

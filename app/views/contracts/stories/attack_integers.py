@@ -8,7 +8,7 @@ from app.views.contracts.exploits import Breakpoint, Exploit, build_attack_story
 from app.views.contracts.reader import ContractReader, Story
 from chain.economy.applications.attack_integers import FORGED, FORGED_US, STRANGER, TOKENS, TRIED_US
 
-OPENING: Final = "Two tokens are deployed that differ in how they multiply."
+OPENING: Final = "Two tokens are deployed, which handle multiplication differently."
 ATTACKS: Final = (
     Exploit(
         title="tokens out of nothing",

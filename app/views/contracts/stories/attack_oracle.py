@@ -17,7 +17,7 @@ ATTACKS: Final = (
         function="attack",
         is_success=True,
         stop=Breakpoint("spot_oracle", "price", "return reserve"),
-        clue="During the flash loan the market reads the price of gold: the pool now says 25 times as much.",
+        clue="During the flash loan the market reads the price of gold: the pool now quotes 25 times the old price.",
         due_us=ROBBED_US,
         repair="Repaired in average_oracle.vy: `self.average` over minutes, not a spot price.",
     ),

@@ -31,7 +31,7 @@ ATTACKS: Final = (
         function="swap_exact_in",
         is_success=False,
         stop=_CHECK,
-        clue="The same sandwich, but the output is below the minimum, so the trade reverts.",
+        clue="This is the same sandwich, but the output is below the minimum, so the trade reverts.",
         due_us=people.CAREFUL_US[0],
         beside=people.SANDWICHER,
     ),

@@ -164,7 +164,9 @@ def _build_headline(reader: ContractReader, trades: list[Trade]) -> str:
         return f"The pool is open: it holds dollars (USD) and coins wrapped as a token ({WRAPPED})."
     last = trades[-1]
     if last.trader == reader.get_address(ARBITRAGEUR):
-        return f"The arbitrageur swapped {last.describe(2, 'for')} to profit from the difference from the market price."
+        return (
+            f"The arbitrageur swapped {last.describe(2, 'for')} to profit from the gap between the pool and the market."
+        )
     worse = f"{100 * last.slippage:.2f} % worse than the price before"
     what = f"{reader.name(last.trader)} swapped {last.describe(2, 'for')}, {worse}"
     if last.slippage >= DEAR:

@@ -23,7 +23,7 @@ MAX_HASHES: Final = 4
 SENTENCES: Final = {
     "Issued": "{issuer} issued a credential to {subject}; the chain only holds its hash.",
     "Revoked": "The {kind} of {subject} was revoked ({reason}) and will never be valid again.",
-    "KeyAdded": "{identity} registered a key that signs for their identity.",
+    "KeyAdded": "{identity} registered a signing key for their identity.",
     "KeyRevoked": "{identity} revoked a key.",
     "GuardianChanged": "{identity} named {guardian} as guardian in case the key gets lost.",
     "RecoveryAsked": "{controller} asks for control of {identity}'s identity; {identity} has three days to refuse.",

@@ -12,10 +12,10 @@ from chain.theory.lending import WAD, compute_jump_rate, compute_supply_rate
 from chain.units import format_amount
 
 OPENING: Final = "The founder deploys two tokens, an oracle, an interest rate model and the market."
-CAVEAT: Final = "The chain can't know the true price: it believes the oracle's reporters."
+CAVEAT: Final = "The chain can't know the true price: it trusts the oracle's reporters."
 BAR_CELLS: Final = 10
 BARS_HEADING: Final[Line] = (
-    ("How well the collateral covers each debt. Loans left of the line have too little.", "strong"),
+    ("How well the collateral covers each debt. Loans left of the line are at risk.", "strong"),
 )
 HEALTH: Final = collateral.Rule(
     threshold=THRESHOLD,

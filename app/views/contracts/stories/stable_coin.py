@@ -10,7 +10,7 @@ from chain.theory.lending import WAD
 from chain.units import SECOND, format_amount
 
 OPENING: Final = "An oracle with five reporters and a stable coin are being deployed."
-CAVEAT: Final = "The chain can't know the true price of CR, or whether STC fetches a dollar."
+CAVEAT: Final = "The chain can't know the true price of CR, or whether STC is worth a dollar."
 RATIO: Final = collateral.Rule(
     threshold=WAD, least=MINIMUM_RATIO, careful=SAFE, top=4, write="{} %".format, asset="CR", owed="STC"
 )
@@ -22,7 +22,9 @@ SENTENCES: Final = {
     "Liquidated": "{owner} had too little collateral: the {liquidator} burnt {repaid:2} STC of the debt "
     "and took {coins:1} CR, worth 13 % more.",
 }
-LIE: Final = "{reporter} falsely reports {price} USD for 1 CR. The oracle takes the median, which one liar can't set."
+LIE: Final = (
+    "{reporter} falsely reports {price} USD for 1 CR. The oracle takes the median, which one liar can't control."
+)
 
 
 def build_story(reader: ContractReader) -> Story:

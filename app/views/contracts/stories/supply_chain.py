@@ -13,7 +13,7 @@ from chain.contracts.provenance import BatchHistory, find_recall, get_descendant
 from chain.units import MINUTE, Address
 
 OPENING: Final = "The authority is deploying the register of batches and licensing three farms."
-CAVEAT: Final = "The chain keeps what people enter. It can't know whether a label is true."
+CAVEAT: Final = "The chain records what people enter. It can't know whether a label is true."
 RECALL_SHOWN_US: Final = 4 * MINUTE
 """How long to show the reach of a recall instead of a batch's route."""
 BOX: Final = 17

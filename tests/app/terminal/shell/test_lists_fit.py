@@ -61,7 +61,7 @@ async def test_enter_tries_tendermint_and_the_preview_says_more(start_still):
     async with start_still((80, 24), 1, views=("network",)) as (app, pilot):
         await open_list(app, pilot, "run.switch")
         assert "votes · final at once" in app.get_text()
-        assert "Tendermint: For companies" in app.get_text()
+        assert "Tendermint: It suits companies" in app.get_text()
         await pilot.press("enter")
         await app.wait_until(lambda: "Go on with" in app.get_text())
         assert "Tendermint" in app.get_text().splitlines()[0]

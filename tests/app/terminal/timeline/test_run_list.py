@@ -266,7 +266,7 @@ async def test_a_run_that_is_open_in_another_window_is_not_said_to_go_for_good(s
     assert "permanently" in RunList(saves, elsewhere).describe_deletion("last")
     async with play(tmp_path, (80, 24), ("network",)) as player:
         await player.app.write_journal()
-        assert "open in another chainroom" in RunList(saves, elsewhere).describe_deletion("last")
+        assert "open in another window" in RunList(saves, elsewhere).describe_deletion("last")
 
 
 async def test_a_class_is_one_row_that_opens_it_as_it_is_now(saves, tmp_path):

@@ -186,6 +186,6 @@ def test_the_paper_backup_includes_the_words_only_on_request(wallets: Wallets) -
     assert wallets.accounts[0].address_text in masked
     shown = build_paper("Home", wallets.accounts, WORDS, has_passphrase=True).reveal()
     assert shown.count("abandon") == 11
-    assert "without it, these words open another wallet" in shown
+    assert "without it, these words open a different wallet" in shown
     assert all(len(row) <= 80 for row in shown.splitlines())
     assert "abandon" not in repr(build_paper("Home", (), WORDS, has_passphrase=False))

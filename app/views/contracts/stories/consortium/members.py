@@ -144,7 +144,7 @@ def build_figure(world: World, at_us: TimeUs) -> FlowsFigure:
             flows=(barrier,),
         )
     return FlowsFigure(
-        sentence=f"Who may see what of the latest confidential text, from {name_node(world, shared[-1].origin)}.",
+        sentence=f"This shows who can see the latest confidential text from {name_node(world, shared[-1].origin)}.",
         holders=(
             Holder("trusted", "The text", "holds", Slot(0), note=name_nodes(world, trusted)),
             Holder("readers", "Only its hash", "plain", Slot(1), note=readers),

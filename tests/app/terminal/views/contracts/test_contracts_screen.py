@@ -251,7 +251,7 @@ async def test_a_new_contract_never_replaces_another(start_still, library):
         assert area.text.splitlines()[-2:] == ["    self.counted += 1", "a"]
         name.value = "my_contract"
         await pilot.press("ctrl+r")
-        await app.wait_until(lambda: "Another contract of yours is called my_contract" in app.get_text())
+        await app.wait_until(lambda: "You already have a contract called my_contract" in app.get_text())
 
 
 @pytest.mark.skipif(not is_compiler_installed(), reason="needs the Vyper compiler")

@@ -692,7 +692,7 @@ async def test_a_payment_link_is_pasted_and_shown(home: Path) -> None:
         await player.see("table%207")
         assert player.text.count("█ ███ █") == 3, "the corners of the whole code"
         dialog.query_one("#memo", Input).value = "two rolls " * 20
-        await player.see("A taller window shows the code.")
+        await player.see("Enlarge the window to see the code.")
         dialog.query_one("#memo", Input).value = ""
         dialog.query_one("#label", Input).value = "half \ud800"
         await player.see("U+D800", "incomplete")

@@ -99,7 +99,7 @@ async def test_refuses_another_archive_from_the_users_registry(tmp_path: Path, m
         for name, value in {"registry": registry.url, "cache": tmp_path / "npm", "noproxy": "127.0.0.1"}.items():
             monkeypatch.delenv(f"NPM_CONFIG_{name.upper()}", raising=False)
             monkeypatch.setenv(f"npm_config_{name}", str(value))
-        with pytest.raises(CompileFailed, match="with the wrong hash"):
+        with pytest.raises(CompileFailed, match="had the wrong hash"):
             await toolchain.download(SOLC)
         with pytest.raises(CompileFailed, match=r"could not download @openzeppelin.* \(E404\)"):
             await toolchain.download(OPENZEPPELIN)
