@@ -120,6 +120,9 @@ def state_requirement(value: object, allowed: str, given: str, *, subject: str =
         return f"can't be {given or 'empty'}. There is nothing to choose from."
     if given and (names := _list_choices(allowed)):
         return f"can't be {given}. {offer_choices(value, names)}"
+    listed, _, alternative = allowed.rpartition(", or ")
+    if given and len(names := _list_choices(listed)) > MAX_LISTED:
+        return f"can't be {given}. {offer_choices(value, names)} You can also use {alternative}."
     phrase = phrase_allowed(allowed, is_in_file=is_in_file)
     if not given:
         return end_sentence(f"must be {phrase}")

@@ -96,7 +96,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("do.fault", "f", "Cut, stop, slow down", "Cause a fault in the network, or heal it.", "app.page('views.network.strikes:ask_fault')", scope=RUN),
     CommandSpec("do.heal", "", "Heal the network", "End all faults, and restore all links that were cut.", "heal", scope=RUN),
     # The selection
-    CommandSpec("thing.open", "enter", "Open", "Open the page of the selected item.", "open", scope=RUN),
+    CommandSpec("thing.open", "enter", "Open", "Open the selected item's page.", "open", scope=RUN),
     CommandSpec("thing.why", "question_mark", "Why?", "Explain the selected item.", "why", scope=RUN),
     CommandSpec("thing.copy", "y", "Copy", "Copy the name or hash of the selected item.", "copy", scope=RUN),
     CommandSpec("thing.follow", "", "Follow the payment", "Watch the selected transaction, or your latest, from its signature to a final block.", "app.page('timeline.follow:follow_selected')", scope=RUN),
@@ -115,7 +115,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("network.layout", "g", "Map, graph, ring", "Show the nodes on a map, as a graph or as a ring.", "layout", scope="network"),
     # The chain screen
     CommandSpec("chain.mining", "w", "Watch mining", "Watch the miners race for the next block, or see whose turn it is.", "app.page('views.explorer.mining:MiningPage')", scope="chain"),
-    CommandSpec("chain.tamper", "t", "Tamper", "Change a stored block and see the others refuse it.", "tamper", scope="chain"),
+    CommandSpec("chain.tamper", "t", "Tamper", "Change a stored block and see other nodes refuse it.", "tamper", scope="chain"),
     # Tampering
     CommandSpec("tamper.edit", "e", "Edit the field", "Change what this node has stored.", "edit", scope="tamper"),
     CommandSpec("tamper.drop", "x", "Drop", "Remove the selected transaction from the block.", "drop", scope="tamper"),
@@ -128,11 +128,11 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     # The page of a block, transaction or address
     CommandSpec("page.next", "right_square_bracket", "Next block", "Go to the block after this one.", "turn(1)", scope="page", back_key="left_square_bracket"),
     CommandSpec("page.proof", "p", "Proof", "Prove a transaction or a balance, step by step.", "proof", scope="page"),
-    CommandSpec("page.tamper", "t", "Tamper", "Change this block, and see the others reject it.", "tamper", scope="page"),
+    CommandSpec("page.tamper", "t", "Tamper", "Change this block, and see other nodes reject it.", "tamper", scope="page"),
     CommandSpec("page.debug", "d", "Debug", "Step through the code that the transaction ran.", "debug", scope="page"),
     # A proof
     CommandSpec("proof.export", "ctrl+e,x", "Write the proof", "Write the proof to a file that anyone can verify.", "export", scope="proof"),
-    CommandSpec("proof.change", "k", "Change a digit", "Change one digit and see which step detects it.", "change", scope="proof"),
+    CommandSpec("proof.change", "k", "Change a digit", "Change one digit and see which step detects the change.", "change", scope="proof"),
     # The wallet screen
     CommandSpec("wallet.make", "w", "Make a wallet", "Write down a recovery phrase, choose a password and get your first coins.", "app.page('wallet_dialogs.manage:make_wallet')", scope="wallet"),
     CommandSpec("wallet.add", "W", "New account", "Add an account, or an address to watch.", "app.page('views.wallet.accounts:add_account')", scope="wallet"),
@@ -141,7 +141,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("wallet.faucet", "f", "Get coins", "Ask the faucet for 100 simulated coins.", "app.page('views.wallet.accounts:get_coins')", scope="wallet"),
     CommandSpec("wallet.qr", "Q", "Show QR", "Show the address in full and as a QR code.", "app.page('views.wallet.accounts:show_qr')", scope="wallet"),
     CommandSpec("wallet.contact", "k", "Address book", "Save a name for an address.", "note_contact", scope="wallet"),
-    CommandSpec("wallet.speed-up", "u", "Speed up", "Offer higher fees for a pending payment.", "replace(False)", scope="wallet"),
+    CommandSpec("wallet.speed-up", "u", "Speed up", "Offer a higher fee for a pending payment.", "replace(False)", scope="wallet"),
     CommandSpec("wallet.cancel", "x", "Cancel", "Replace the pending payment with an empty one.", "replace(True)", scope="wallet"),
     CommandSpec("wallet.many", "plus", "Pay several", "Pay several people in one transaction.", "pay_many", scope="wallet"),
     CommandSpec("wallet.label", "n", "Label", "Add a note to the selected payment.", "label", scope="wallet"),
@@ -154,7 +154,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("contracts.edit", "e", "Edit a copy", "Change the source and compile it.", "edit", scope="contracts"),
     CommandSpec("contracts.load", "L", "Open a contract", "Compile a .sol or .vy file, or load an artifact.", "load", scope="contracts"),
     # The debugger
-    CommandSpec("debugger.line", "right", "Next line", "Run to the next line of source.", "move('line', 1)", scope="debugger", back_key="left"),
+    CommandSpec("debugger.line", "right", "Next line", "Run to the next source line.", "move('line', 1)", scope="debugger", back_key="left"),
     CommandSpec("debugger.opcode", "full_stop", "Next opcode", "Run one opcode.", "move('opcode', 1)", scope="debugger", back_key="comma"),
     CommandSpec("debugger.over", "n", "Step over", "Run to the next line without entering functions.", "move('over')", scope="debugger"),
     CommandSpec("debugger.out", "u", "Step out", "Run to the end of this function.", "move('out')", scope="debugger"),
@@ -163,7 +163,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("debugger.last", "end", "Final step", "Go to the final step, or to the failure.", "move('end', 1)", scope="debugger"),
     # Analytics
     CommandSpec("analytics.svg", "ctrl+g,x", "Save the chart", "Write the chart to an SVG file.", "export('svg')", scope="analytics"),
-    CommandSpec("analytics.csv", "ctrl+e,e", "Save the table", "Write all metrics of each block to a CSV file.", "export('csv')", scope="analytics"),
+    CommandSpec("analytics.csv", "ctrl+e,e", "Save the table", "Write each block's metrics to a CSV file.", "export('csv')", scope="analytics"),
     CommandSpec("analytics.portfolio", "w", "Portfolio", "See token ratings, efficient portfolios and your holdings.", "portfolio", scope="analytics"),
     CommandSpec("analytics.node", "right_square_bracket", "Ask the next node", "Diagnose the network from the next node's point of view.", "next_node", scope="analytics"),
     CommandSpec("analytics.weights", "g", "Weights", "Change which metrics make up the grades, and how much each counts.", "weights", scope="analytics"),

@@ -148,7 +148,7 @@ class Audience(ChainroomApp):
 
     def submit(self, command: Command) -> bool:
         """Reject the command: the run belongs to another program."""
-        self.show_notice("This terminal only watches. Use the other one to change the run.")
+        self.show_notice("This terminal only watches. Use the other terminal to change the run.")
         return False
 
     def open_run(self, source: Source) -> None:
@@ -159,4 +159,4 @@ class Audience(ChainroomApp):
 
     async def branch(self) -> None:
         """Branching isn't possible either."""
-        self.show_notice("This terminal only watches. Use the other one to change the run.")
+        self.show_notice("This terminal only watches. Use the other terminal to change the run.")

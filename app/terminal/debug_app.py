@@ -55,7 +55,7 @@ class DebugApp(ChainroomApp):
         if len(debugger.trace):
             artifact = debugger.get_artifact(debugger.call)
             if artifact is None:
-                lines.append("No source: the build output in the node's folder doesn't have this contract.")
+                lines.append("No source: the build output in the node's folder doesn't include this contract.")
             elif not artifact.source:
                 lines.append(f"No source: the files that {artifact.name} was built from are missing or have changed.")
         return "\n".join(filter(None, lines))

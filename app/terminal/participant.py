@@ -103,7 +103,7 @@ class Connection:
             self._socket.send(msgspec.json.encode(command))
         except ConnectionClosed:
             raise CommandRefused(
-                "session/server", "The class server isn't responding. Try again when it is back."
+                "session/server", "The class server isn't responding. Try again when it is back online."
             ) from None
 
 
@@ -133,7 +133,7 @@ class Joined(Audience):
             self._theirs = bytearray()
             self._compared = 0
             is_back = self.session is not None and self.session.away
-            back = "The class is back, and this terminal has reconnected."
+            back = "The class is back online, and this terminal has reconnected."
             self.show_notice(back if is_back else "Another run has been opened, or this one was rewound.")
         return bool(header_indices)
 

@@ -45,7 +45,7 @@ LATER_ROWS = 4
 OTHER_CLASS = "This run belongs to another class. The class that you are serving is on hold in its own network."
 OTHER_BLOCKS = (
     "The class gets a copy of this run with more nodes. Its blocks are different, so the captions may not fit. "
-    "To show them, present the original."
+    "To show the captions, present the original."
 )
 
 
@@ -98,7 +98,7 @@ def _offer_new_class(app: "Program", problem: str) -> None:
     async def begin() -> None:
         await _serve(app, await run_beside(build_network, 0))
 
-    lead = f"{problem} Stop it there to continue it here. You can also start another class in a new network."
+    lead = f"{problem} Stop the class there to continue it here. You can also start another class in a new network."
     form = Form("This class is open already", lead, button="Begin another class")
     app.push_screen(Dialog(form), lambda is_wanted: app.start(begin) if is_wanted else None)
 
@@ -287,11 +287,13 @@ class _SessionLink:
 
 def _build_move_question(*, is_earlier: bool) -> Form:
     if is_earlier:
-        lead = "The class has a newer network. If it continues in this run, the payments made since then stay behind."
+        lead = (
+            "The class has a newer network. If the class continues in this run, its newer payments will be left behind."
+        )
         return Form("Take the class back?", lead, button="Go back", way_back="esc keep the newer network")
     lead = (
         "If the class moves to this network, it keeps its answers, but its coins and payments stay behind. "
-        f"If you only visit this one, the class is on hold until you press {name_key('run.own')}."
+        f"If you are only visiting, the class will be on hold until you press {name_key('run.own')}."
     )
     return Form("Take the class along?", lead, button="Take it along", way_back="esc only visit")
 

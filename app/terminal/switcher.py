@@ -105,7 +105,7 @@ class Switcher:
             return f"To return to {recording.position}, press {keys}. This future will be kept."
         if app.offers("run.adopt"):
             return f"To make it your main run, press {describe_way(app, 'run.adopt')}."
-        return f"The other one stays open. Press {describe_way(app, 'run.futures')} to go back to it."
+        return f"The previous run stays open. Press {describe_way(app, 'run.futures')} to go back to it."
 
     async def branch_before(self, kept: int, label: str) -> bool:
         """Start another future that has only so many of the commands. Return whether it has begun."""

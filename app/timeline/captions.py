@@ -240,7 +240,7 @@ def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: boo
         else:
             first = _find_first(world, fork, at_us)
             makers = f"{_name_makers(world, first)} {'both' if len(first) == 2 else 'all'} {get_making(world)}"
-            text = f"A fork: {makers} a block {tip.height}. The next blocks decide which one stays."
+            text = f"A fork: {makers} a block {tip.height}. The next blocks will decide which one wins."
         return max(tip.published_us, at_us - STAYS_US + 1), text
     others = (rival for rival in islice(rivals, MAX_RIVALS) if _find_end(world, *rival, head) == over_us)
     ended = [(tip, fork), *others]  # several branches may end at once

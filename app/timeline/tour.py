@@ -190,7 +190,7 @@ class _Reader:
         if balance.spendable >= needed:
             return scene
         if balance.spendable + balance.incoming >= needed:
-            return Scene(Step.AWAIT_COINS, "The faucet has sent you coins. They arrive with the next block.")
+            return Scene(Step.AWAIT_COINS, "The faucet has sent you coins. They will arrive with the next block.")
         return Scene(Step.COINS, "You need coins to pay. In this network, a faucet gives them away.", "Get coins")
 
     def _offer_cut(self) -> Scene:
@@ -201,7 +201,7 @@ class _Reader:
             return self._offer_payment(Scene(Step.PAY_AGAIN, text, _name_payment(SECOND_PAYEE)))
         if self.world.consensus.name != MINING or choose_cut(self.world, self.node) is None:
             return self._offer_race("Your payment is final.", None)
-        text = "Your payment is final. Is every payment in a block that safe?"
+        text = "Your payment is final. Are all payments this safe once in a block?"
         return self._offer_payment(Scene(Step.CUT, text, "Cut the network and pay again"))
 
     def _follow_second(self, view: TransactionView, cut: ActiveFault) -> Scene:
@@ -224,7 +224,10 @@ class _Reader:
             return Scene(Step.HEAL, "This payment can no longer get into a block.", "Heal the network", view.id)
         if view.block is None:
             return Scene(
-                Step.AWAIT_BLOCK, "Only your side has this payment. Its miners are working on a block.", "", view.id
+                Step.AWAIT_BLOCK,
+                "Only your side has this payment. Your side's miners are working on a block.",
+                "",
+                view.id,
             )
         own = get_node_head(self.world, self.node, self.at_us)
         lead = get_canonical(self.world, self.at_us).height - own.height

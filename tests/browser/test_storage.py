@@ -170,7 +170,7 @@ async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any
     await see(page, "Your keys are not saved")
     await expect(page.locator("#unsaved")).to_contain_text("no room")
     await press(page, "Enter")
-    await see(page, "Not saved: changes are lost")
+    await see(page, "Not saved: changes will be lost")
 
     await page.workers[0].evaluate("freeDisk()")
     await expect(page.locator("#unsaved")).to_be_hidden()

@@ -37,3 +37,9 @@ def test_a_sentence_changes_only_what_is_displayed() -> None:
     error = pickle.loads(pickle.dumps(InvalidInput("node", 8, "0 to 7", sentence="There is no node 8.")))
     assert describe_error(error) == "There is no node 8."
     assert str(error) == str(InvalidInput("node", 8, "0 to 7"))
+
+
+def test_a_long_list_with_an_alternative_offers_only_the_closest_names():
+    names = ", ".join(["classroom", *(f"other-{number}" for number in range(30))])
+    message = describe_error(InvalidInput("scenario", "clasroom", f"{names}, or a moment"))
+    assert message == "The scenario can't be 'clasroom'. Did you mean 'classroom'? You can also use a moment."

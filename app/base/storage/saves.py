@@ -387,7 +387,7 @@ class Saves:
                     database.drop_table(table)
                 database.storage.write((database.storage.read() or {}) | other_tables)
         if was_protected and is_replaced:
-            self.on_notice(f"The write-protected save {name} has been replaced. Its backup has the former version.")
+            self.on_notice(f"The write-protected save {name} has been replaced. Its backup has the previous version.")
         return path
 
     def rename(self, name: str, new_name: str) -> None:

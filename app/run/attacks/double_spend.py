@@ -33,7 +33,7 @@ _LOSS: Final = "that leaves out this payment. {Victim} has handed over the goods
 _SENTENCES: Final = {
     PurchasePhase.WAITING: ("{Victim} is waiting for {needed} and has seen {seen}."),
     PurchasePhase.DELIVERED: "{Victim} sees {needed} and hands over the goods.",
-    PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, and keeps the goods.",
+    PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, and so kept the goods.",
     PurchasePhase.REVERSED_BY_THIEF: "{Thief}, who has {share} % of the computing power, reveals a longer chain "
     + _LOSS,
     PurchasePhase.REVERSED_BY_NETWORK: "The other miners have built a longer chain " + _LOSS,

@@ -77,13 +77,15 @@ def _has_joined(world: World, newcomer: int, earlier: list[ActiveFault], at_us: 
 def _describe_producers(world: World, fault: ActiveFault, at_us: TimeUs) -> AttackStatus:
     if at_us < fault.until_us:
         left = f"{plural(len(fault.nodes), 'block producer')} of {world.node_count}"
-        return AttackStatus(f"{left} have left and sold their old keys. No blocks are made in their turns.")
+        return AttackStatus(f"{left} have left and sold their old keys. No blocks are made during their turns.")
     real = [record for record in world.tree.records if fault.since_us < record.published_us < fault.until_us]
     lost = sum(not is_ancestor(world, block, world.get_canonical(at_us)) for block in real)
     text = "The buyer of the old keys signs a second history, in which the sellers never left."
     if 2 * lost <= len(real):
         return AttackStatus(f"{text} It is shorter, so no node accepts it.")
-    text += f" It is longer, and too few validators remained to finalise a block, so {lost} blocks are undone."
+    text += (
+        f" That history is longer, and too few validators remained to finalise a block, so {lost} blocks are undone."
+    )
     return AttackStatus(text, has_succeeded=True)
 
 

@@ -189,7 +189,7 @@ def _name_other_sender(world: World, view: TransactionView) -> str:
         return ""
     person = Holders(world).describe(view.sender)
     node = name_nodes(world)(rival.origin)
-    return f"You share this account with {person}, a simulated person, who sent that one through {node}."
+    return f"You share this account with {person}, a simulated person, who sent that transaction through {node}."
 
 
 def _describe_trouble(world: World, view: TransactionView) -> str:

@@ -116,7 +116,7 @@ def _iter_liveness_notes(notes: Notes) -> Iterator[str]:
         longest = format_seconds(notes["longest_wait_seconds"])
         yield f"{payments} still waiting after {MANY_BLOCKS} or more blocks. The longest wait was {longest}."
     if seconds := notes["late_finality_seconds"]:
-        yield f"Finality was late: while it was advancing, it trailed the chain by up to {format_seconds(seconds)}."
+        yield f"Finality was late: while advancing, it trailed the chain by up to {format_seconds(seconds)}."
 
 
 def _iter_skipped(notes: Notes) -> Iterator[str]:

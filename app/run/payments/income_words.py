@@ -98,12 +98,12 @@ def describe_outcome(income: Income) -> str:
     times = [format_clock(turn.time_us) for turn in known.list_turns(block)]
     stays = " and ".join(f"from {joined} to {left}" for joined, left in zip(times[::2], times[1::2], strict=True))
     past = f"was on {chain} {stays}, when a rival branch replaced it" if stays else f"has never been on {chain}"
-    fork = "It has lost the fork." if income.state == "lost" else "Its fork isn't decided yet."
+    fork = "It has lost the fork." if income.state == "lost" else "The fork isn't resolved yet."
     earner = income.credits[-1].earner
     if earner is None:
         return f"{name} {past}. {fork} Only blocks on the chain earn a reward."
     if earner is not block:
-        fork += f" Its uncle was block {earner.height}, whose reward depends on the branch that wins."
+        fork += f" Its uncle was block {earner.height}, whose reward depends on which branch wins."
     return f"{name} {past}. {fork} {describe_earning(known, earner, 'It' if earner is block else 'That block')}"
 
 

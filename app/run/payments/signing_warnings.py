@@ -123,7 +123,7 @@ def find_warnings(
         if permission.is_unlimited or permission.exceeds_supply:
             kind = "Unlimited approval" if permission.is_unlimited else "Approval of more tokens than exist"
             spender = holders.describe(permission.spender)
-            text = f"{kind}: {spender} can take them all, at any time, until you revoke it."
+            text = f"{kind}: {spender} can take all these tokens at any time until you revoke access."
             warnings.append(SigningWarning("unlimited-approval", text))
     needs_no_hint = {*known.paid, *own, *dead_ends}
     if new := [payee for payee in dict.fromkeys(payees) if payee not in needs_no_hint]:

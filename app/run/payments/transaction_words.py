@@ -212,7 +212,7 @@ def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str
         return f"The main chain has it in block {network.height}, but {node}'s chain doesn't."
     if network.block is not None:
         return f"The main chain has it in another block, at height {network.height}."
-    return f"The main chain doesn't have it, so it will be undone if {node} switches to that chain."
+    return f"It is not on the main chain, so it will be undone if {node} switches to that chain."
 
 
 # Why -----------------------------------------------------------------------------------------------------------------

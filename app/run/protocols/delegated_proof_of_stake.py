@@ -283,7 +283,7 @@ BITSHARES: Final = Presentation(
     has_fixed_coinbase=True,
     texts="""
 head: consensus/fork-choice
-A node builds on the longest branch it knows. Under EOS rules, the height of the last irreversible block counts first.
+A node builds on the longest branch it knows. Under EOS rules, the height of the last irreversible block takes priority.
 
 proposer: dpos/producer
 The schedule gives each slot to one of the elected producers. Under EOS rules the order is always the same; under
@@ -304,7 +304,7 @@ missed: dpos/slot
 Slots without a block since genesis.
 
 irreversible: consensus/finality
-70 % of the producers have built on this block. A producer that switches branches counts on both, so a partition can
+70 % of the producers have built on this block. A producer that switches branches is counted on both, so a partition can
 still undo it.
 
 elected: dpos/producer
@@ -332,8 +332,8 @@ Each block states how many earlier blocks its producer confirms. A block confirm
 producers is proposed as irreversible. Once more than two thirds have seen that proposal, it is irreversible.
 
 proposed: dpos/double-confirm
-More than two thirds of the producers have confirmed this block. It becomes irreversible once as many have built on
-that. No producer confirms two blocks of the same height.
+More than two thirds of the producers have confirmed this block. It becomes irreversible once the same number have built
+on that. No producer confirms two blocks at the same height.
 """,
 )
 PRESENTATION: Final = replace(EOS, choose=lambda rules: EOS if rules.is_eos else BITSHARES)

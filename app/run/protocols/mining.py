@@ -29,7 +29,7 @@ expected wait stays the same. It is the expected number of hashes divided by the
 
 difficulty: proof-of-work/bits
 How many hashes it takes on average to find a block. 1 TH is a million million hashes, and 1 PH a thousand times more.
-The chain sets this number, not the miner: a block that claims another difficulty is invalid.
+The chain, not the miner, sets this number: a block that claims a different difficulty is invalid.
 
 hash rate: proof-of-work/target
 The hash rate of all running miners together.
@@ -38,7 +38,7 @@ stale: consensus/fork-choice
 Valid blocks that are not on this branch. Their miners get no block reward.
 
 members: proof-of-work/target
-A miner finds blocks in proportion to its share of the hash rate. The rest is chance, which evens out over time.
+A miner finds blocks in proportion to its share of the hash rate. Any difference is luck, which evens out over time.
 """
 
 

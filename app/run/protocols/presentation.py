@@ -45,7 +45,7 @@ The block this node builds on, and the last one it considers final.
 """
 FILE_TEXTS: Final = """
 head: consensus/fork-choice
-The block that Rules.head chooses. Unless the protocol's file overrides that, it is the tip of the heaviest branch.
+The block that Rules.head chooses. Unless the protocol's file overrides it, the head is the tip of the heaviest branch.
 
 final:
 The protocol's file has declared it final. To test that promise, run chainroom check --chaos 100 --protocol FILE.

@@ -310,7 +310,7 @@ Each block adds 2^128 − 1 to the score of its branch, less the steps left empt
 
 built on: consensus/finality
 A block is final once more than half of the signers (or two thirds, if the scenario says so) have signed it or a block
-above it. A signer that switches branches counts on both, so a partition can undo it.
+above it. A signer that switches branches is counted on both, so a partition can undo it.
 
 members: aura/primary
 With N signers, each gets every N-th step, regardless of what happens in the other steps.
@@ -336,7 +336,7 @@ proposer: clique/signer
 The signers take turns by block height. If the signer in turn is offline, another one signs after a random delay.
 
 in turn: clique/difficulty
-The signer in turn may sign once the period is over, with difficulty 2. The others wait a little longer, at random, and
+The signer in turn may sign once the period is over, with difficulty 2. The others wait for a short random delay and
 sign with difficulty 1. So the chain continues if a signer is offline, and blocks signed in turn weigh more.
 
 signers: clique/signer

@@ -306,7 +306,7 @@ def _build_proposal(at: _Epoch, slot: int) -> GridCell:
         entity = Entity("block", first.hash)
         for node, count in makers.items():
             if count > 1:
-                text = f"{names[node]} made {count} blocks for slot {slot}: it can be slashed."
+                text = f"{names[node]} made {count} blocks for slot {slot}, so it can be slashed."
                 return GridCell(f"{names[node]}!", "attack", text, entity)
         text = f"{name} proposed #{first.height} in slot {slot}."
         if len(makers) > 1:  # branches of other epochs draw other proposers
@@ -317,7 +317,9 @@ def _build_proposal(at: _Epoch, slot: int) -> GridCell:
     name = at.board.list_nodes([node])
     entity = Entity("node", max(0, node))
     if slot < at.slot:
-        return GridCell(f"{name}✕", "bad", f"Slot {slot} stayed empty: no block was received from {name}.", entity)
+        return GridCell(
+            f"{name}✕", "bad", f"Slot {slot} stayed empty because no block was received from {name}.", entity
+        )
     return GridCell(f"{name}◌", "pending" if slot == at.slot else "muted", f"{name} proposes in slot {slot}.", entity)
 
 
@@ -328,7 +330,9 @@ def _build_vote(board: Board, at: _Epoch, slot: int, index: int) -> GridCell:
     sent = at.votes[index]
     heard = [record for record in sent if board.has_heard(record)]
     if len({record.value for record in heard}) > 1:
-        return GridCell(f"{name}!", "attack", f"{name} voted twice for epoch {at.number}: it can be slashed.", entity)
+        return GridCell(
+            f"{name}!", "attack", f"{name} voted twice for epoch {at.number}, so it can be slashed.", entity
+        )
     if heard:
         return GridCell(*_describe_vote(board, at, name, heard[0]), entity)
     if sent:
@@ -407,8 +411,8 @@ A checkpoint is the first block of an epoch. Votes from two thirds of the stake 
 checkpoint is justified from it.
 
 participation: proof-of-stake/attestation
-The stake whose votes for the right target are in blocks of this branch. Two thirds justify a checkpoint. With less,
-nothing becomes final, and after a few epochs the inactivity leak begins.
+The stake whose votes for the right target are in blocks of this branch. It takes two thirds to justify a checkpoint.
+With less, nothing becomes final, and after a few epochs the inactivity leak begins.
 
 leak: proof-of-stake/attestation
 If nothing has become final for too long, validators that do not vote lose stake, more with every epoch, until those who
@@ -423,7 +427,8 @@ soon as a block includes both signatures. It pays a penalty at once, pays anothe
 around that time, and is removed.
 
 members: proof-of-stake/exit
-A validator's weight is its effective balance. It earns by voting in time for the correct source, target and head, and
-pays a penalty for missing the source or the target. “voted” counts how many of the three it got right last epoch.
+A validator's weight is its effective balance. It earns rewards by voting on time for the correct source, target and
+head, and pays a penalty for missing the source or the target. “voted” counts how many of the three it got right last
+epoch.
 """,
 )

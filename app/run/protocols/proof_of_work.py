@@ -88,15 +88,15 @@ one cannot be predicted.
 
 final: consensus/finality
 A miner who wants to change it must redo this block and every later one, faster than all others together. With a
-tenth of the computing power, that succeeds once in 1700 attempts after six blocks.
+tenth of the computing power, the miner succeeds once in 1700 attempts after six blocks.
 
 not final: consensus/finality
-Final by depth once enough blocks have been built on it. Each one makes it harder to undo. In Bitcoin, each takes about
-ten minutes, so many shops ask for one block if the amount is small, and for six if it is large.
+Final by depth once enough blocks have been built on it. Each new block makes it harder to undo. In Bitcoin, a block
+takes about ten minutes, so many shops ask for one block if the amount is small, and for six if it is large.
 
 target: proof-of-work/target
 Read as a number, a block's hash must not be above the target, so it begins with at least as many zeros. To save time,
-the simulator searches for the nonce with an easier target; the waiting times are the real ones.
+the simulator searches for the nonce with an easier target; the waiting times are unaffected.
 
 retarget: proof-of-work/bits
 After a set number of blocks, the target is adjusted to the time they took, at most by a factor of four, so that blocks

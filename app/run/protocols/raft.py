@@ -232,12 +232,12 @@ not final: consensus/finality
 Not committed yet: a majority must first store it, or a later entry, in that entry's own term.
 
 leader: raft/leader
-Each term has one leader, which orders the blocks and sends heartbeats. A member that hears none for an election timeout
-asks for votes in a new term; a majority makes it the leader.
+Each term has one leader, which orders the blocks and sends heartbeats. A member that hears no heartbeat within the
+election timeout asks for votes in a new term; a majority makes it the leader.
 
 log: raft/term
-The chain is the log, and each block is an entry. An entry of the leader's own term is committed, and final, once a
-majority has stored it, and so are all before it. Until then, another leader may replace it.
+The chain is the log, and each block is an entry. An entry from the leader's own term is committed, and final, once a
+majority has stored it, as are all earlier entries. Until then, another leader may replace it.
 
 running: raft/leader
 A majority of the members must be running and able to reach each other. Raft tolerates crashes and partitions, but not
@@ -248,7 +248,7 @@ A follower waits for one to two election timeouts, drawn at random, so that two 
 per term, and only for a log that is at least as up to date as its own.
 
 members: raft/leader
-The leader tracks how far each log agrees with its own: the match index. An entry of its own term is committed once a
-majority has stored it.
+The leader tracks how far each log agrees with its own: the match index. An entry from the leader's term is committed
+once a majority has stored it.
 """,
 )

@@ -174,21 +174,22 @@ proposer: snowman/proposer
 Each time window belongs to one validator, drawn by stake. If it does not propose, the next window's validator may.
 
 final: consensus/finality
-Nodes never revert an accepted block. While few validators are dishonest, it is improbable, but not impossible, that two
-nodes accept different blocks. There is no slashing.
+Nodes never revert an accepted block. As long as few validators are dishonest, it is improbable, but not impossible,
+that two nodes accept different blocks. There is no slashing.
 
 not final: consensus/finality
 Preferred, but not accepted yet: several polls in a row must agree first.
 
 window: snowman/window
-The windows begin one interval after the parent block. Each gives one validator, drawn by stake, the right to propose.
+The windows begin one interval after the parent block. Each window gives one validator, drawn by stake, the right to
+propose.
 
 preference: consensus/fork-choice
 Of two competing blocks, a node prefers the one it saw first, until its polls favour the other.
 
 polls: consensus/finality
 At regular intervals, a node asks K random peers, drawn by stake, which block they prefer. If at least alpha of them
-name the same one, the poll succeeds. After beta successful polls in a row, the node accepts the block for good.
+name the same block, the poll succeeds. After beta successful polls in a row, the node accepts the block for good.
 
 undecided: consensus/finality
 Blocks that a running node knows but has not accepted yet. Validators stop proposing if there are too many.

@@ -216,7 +216,7 @@ def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -
         after = f", heard {format_delay(delay)}" if delay else ""
         if heard[0].value == NIL:
             return GridCell(
-                "○", "warning", f"{name} sent a {kind} for nil {when}{after}: it saw no valid block.", entity
+                "○", "warning", f"{name} sent a {kind} for nil {when}{after} because it saw no valid block.", entity
             )
         return GridCell("●", "good", f"{name} sent a {kind} for {shorten_hash(heard[0].value)} {when}{after}.", entity)
     if sent:
@@ -288,7 +288,7 @@ A proposal: it joins the chain only when more than two thirds of the voting powe
 
 height: tendermint/proposer
 Each height is decided in rounds. One validator proposes a block, all prevote, then all precommit. Precommits by more
-than two thirds of the power decide the block. If a round decides nothing, the next one has another proposer.
+than two thirds of the power decide the block. If a round decides nothing, the next one has a different proposer.
 
 timeouts: tendermint/proposer
 How long a validator waits in this round for the proposal, for prevotes and for precommits. The timeouts grow with every

@@ -26,7 +26,11 @@ def describe_class_left(saves: Saves, name: str) -> str:
     if record is None:
         return ""
     command = name_serve(saves, "--class", "--resume", record.id)
-    loss = "No other save has the class's latest coins and payments. " if _is_only_network(saves, name, record) else ""
+    loss = (
+        "No other save contains the class's latest coins and payments. "
+        if _is_only_network(saves, name, record)
+        else ""
+    )
     return (
         f"{loss}The names and answers of the class {record.title} are kept. To delete them too, press “Delete this "
         f"class” on the teacher's page after running: {command}"

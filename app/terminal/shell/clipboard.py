@@ -26,7 +26,7 @@ def copy_text(app: Program, text: str, what: str) -> None:
     app.copied_s = read_time_s()
     shown = text if len(text) <= 24 else f"{text[:12]}…{text[-8:]}"
     named = what if "\n" in text else f"{what}: {shown}"
-    app.show_notice(f"{ASKED} {named}. If pasting doesn't work, copy it again to see it in full.")
+    app.show_notice(f"{ASKED} {named}. If pasting doesn't work, copy again to see the full text.")
 
 
 def show_text(app: Program, text: str) -> None:

@@ -273,7 +273,7 @@ class TextDialog(Dialog):
 
     def _copy(self, text: Secret[str]) -> None:
         self.app.copy_to_clipboard(text.reveal())
-        self.form.show_message(f"{ASKED} it. If pasting doesn't work, write it to a file.", is_good=True)
+        self.form.show_message(f"{ASKED} it. If pasting doesn't work, write the text to a file.", is_good=True)
 
     def _write(self, file_name: str, text: Secret[str]) -> None:
         self.app.push_screen(build_save_dialog(file_name, text.reveal()))

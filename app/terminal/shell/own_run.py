@@ -35,7 +35,7 @@ async def adopt(app: Program) -> None:
     """Make the visited run the user's own. A replay goes on from its end."""
     session = app.run_shown
     if app.is_closed_to_class(session):
-        app.show_notice("This run belongs to another class. Stop serving this one first.", "warning")
+        app.show_notice("This run belongs to another class. Stop serving your current class first.", "warning")
         return
     if session.replay is not None:
         session.go_live()

@@ -141,7 +141,7 @@ def _describe_copy(app: WalletProgram) -> str:
     session = app.run_shown
     if get_site():
         effect = "plays this story" if _is_story(session) else "opens this moment"
-        text = f"{ASKED} the link. Paste it into a message: it {effect} in any browser."
+        text = f"{ASKED} the link. Paste it into a message. It {effect} in any browser."
     else:
         effect = "plays this story" if _is_story(session) else "recreates the run up to this moment"
         text = f"{ASKED} the line. It {effect}. To open it in chainroom, press {name_key('run.open')} and paste it."

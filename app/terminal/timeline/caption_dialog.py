@@ -20,7 +20,7 @@ from chain.units import TimeUs
 CAPTION_LETTERS: Final = 200
 NOTE_LETTERS: Final = 1000
 NEW: Final = (
-    "Your caption will appear with the current screen and selection. Press esc to add a bookmark without a caption."
+    "Your caption will be shown with the current screen and selection. Press esc to add a bookmark without a caption."
 )
 NO_SCREEN: Final = "A caption can't reopen this page, so it will appear on whichever screen is open."
 

@@ -127,7 +127,7 @@ async def _wait_for_next(results: Iterator[R], session: Session, experiment: str
         raise
     except asyncio.CancelledError:
         if not session.results[experiment].bars:
-            session.results[experiment] = ExperimentResult("The experiment was stopped before it had a result.")
+            session.results[experiment] = ExperimentResult("The experiment was stopped before it produced a result.")
         raise
 
 

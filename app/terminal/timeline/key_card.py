@@ -76,7 +76,8 @@ class KeyMaking(CanvasWidget):
         """Reveal or mask the rest of the secrets. Raises Refused in presenter mode."""
         if self.app.is_presenting:
             raise Refused(
-                f"Presenter mode hides secrets. To leave it, close this and press {name_key('app.presenter')}."
+                "Presenter mode hides secrets. To turn it off, "
+                f"close this dialog and press {name_key('app.presenter')}."
             )
         self._is_revealed = not self._is_revealed
         self.refresh()

@@ -63,7 +63,7 @@ class OpenDialog(ChoiceDialog):
 
     def __init__(self, *, is_for_futures: bool = False) -> None:
         comparing = "Compare this future with the open one."
-        switching = "Replay the run instead of continuing it, or vice versa."
+        switching = "Switch between replaying and continuing the run."
         presenting = "Open this recording paused and in presenter mode, to step through its captions."
         self._compare = FormButton("Compare", self._choose_comparison, "f3", compact=True, tooltip=comparing)
         self._other = FormButton("Replay", self._choose_other, "f4", compact=True, tooltip=switching)

@@ -80,7 +80,7 @@ class SlideShow:
         if app.is_following:
             text = "This terminal follows another program. Step through the captions there."
         elif session.is_lesson and session.replay is None:
-            text = f"This is a lesson. Press {describe_way(app, 'go.answer')} to do the current step."
+            text = f"This is a lesson. Press {describe_way(app, 'go.answer')} to carry out the current step."
         else:
             text = f"This run has no captions. Press {describe_way(app, 'run.bookmark')} to write one."
         app.show_notice(text, lasts_s=HINT_S)

@@ -26,7 +26,10 @@ async def _describe_storage() -> str:
     await PERSISTENCE.flush()
     if PERSISTENCE.problem:
         return f"Your keys are not saved: {PERSISTENCE.problem}"
-    return "Your keys are encrypted and stored in this browser. It may clear its storage, so keep your recovery phrase."
+    return (
+        "Your keys are encrypted and stored in this browser. The browser may clear its storage, "
+        "so keep your recovery phrase."
+    )
 
 
 class CreateWallet(Dialog):
@@ -40,7 +43,8 @@ class CreateWallet(Dialog):
             return
         lead = (
             "A wallet holds the key to your coins. You back it up by writing down a list of words. Anyone with that "
-            "list can take the coins, and no one can replace it. The coins are simulated, so 12 words are enough."
+            "list can take the coins, and no one can replace a lost list. The coins are simulated, "
+            "so 12 words are enough."
         )
         languages = [(name, name) for name in BIP39_LANGUAGES]
         language = Field("language", "language", "english", choices=languages, classes="")
@@ -92,7 +96,7 @@ class CreateWallet(Dialog):
                     raise Refused(f"Word {position + 1} {what}", f"word-{position}")
             lead = (
                 "Choose a password, such as three words that are not in your recovery phrase. It unlocks the wallet "
-                "on this computer. If you forget it, your recovery phrase restores your keys."
+                "on this computer. If you forget it, your recovery phrase can restore your keys."
             )
             title = self._name_step(4, "a password")
             is_new = self._kept is None  # a passphrase would lead to other accounts than those to be kept

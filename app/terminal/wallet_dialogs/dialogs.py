@@ -93,7 +93,7 @@ class ContactDialog(Dialog):
         self._book = book
         self._edited = () if edited is None else (edited,)
         label = "" if edited is None else edited.label
-        lead = "Give an address a name. The address book is not secret or encrypted."
+        lead = "Add a name for an address. The address book is not secret or encrypted."
         fields = [
             Field("label", "name", label, max_length=40),
             Field(
@@ -133,7 +133,7 @@ class ContactDialog(Dialog):
         lead = (
             f"You already have a contact called “{other.label}”, with the address\n"
             f"{write_address(other.address, self.app.ledger)}\n\n"
-            f"If you keep both, this one is saved as “{free}”. If you replace that contact, it is deleted."
+            f"If you keep both, this one is saved as “{free}”. Replacing the existing contact deletes it."
         )
         return Form(
             title="This name is taken",
@@ -341,7 +341,7 @@ def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlo
 def describe_deduction(draft: Draft, ledger: LedgerParameters) -> str:
     """Return that a replacement pays its fee from its amount; empty if it doesn't."""
     less = format_coins(draft.deducted, ledger)
-    return f"The higher fee is taken from the amount: the recipient gets {less} less." if draft.deducted else ""
+    return f"The higher fee is taken from the amount, so the recipient gets {less} less." if draft.deducted else ""
 
 
 def describe_refusal(draft: Draft) -> str:

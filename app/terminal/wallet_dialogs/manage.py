@@ -77,7 +77,8 @@ class PartingDialog(Dialog):
 
     def __init__(self) -> None:
         lead = (
-            "If you give it up, you will lose its coins. To keep it, write down twelve words and choose a password, "
+            "If you give up this account, you will lose its coins. To keep it, "
+            "write down twelve words and choose a password, "
             "which takes two minutes."
         )
         leave = FormButton("Give it up", lambda _: "leave", "x")
@@ -272,7 +273,7 @@ async def show_addresses(app: WalletProgram) -> None:
 
     title = _add_name("Addresses on real chains", app.wallets)
     field = Field("password", "password", is_secret=True)
-    lead = "The same recovery phrase has an address on every blockchain. The phrase and its keys stay hidden."
+    lead = "One recovery phrase gives you an address on every blockchain. The phrase and its keys stay hidden."
     form = Form(
         title=title,
         lead=lead,

@@ -61,8 +61,11 @@ WATCH_SPEED: Final = 2.0
 """Virtual seconds per second while the user's payment is pending in a lesson."""
 WATCH_EVERY_S: Final = 0.1
 _REPLACING: Final = {
-    True: "This sends a tiny amount to yourself, with the same nonce ({nonce}) and a higher fee. Only one of the two "
-    "transactions can get into a block, and nodes keep the one with the higher fee.",
+    True: (
+        "This sends a tiny amount to your own account, with the same nonce ({nonce}) and a higher fee. "
+        "Only one of the two "
+        "transactions can get into a block, and nodes keep the one with the higher fee."
+    ),
     False: (
         "This replaces the payment with one using the same nonce ({nonce}) and a higher fee. Only one of the two can "
         "get into a block, and nodes keep the one with the higher fee."
@@ -89,7 +92,9 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
         await restore_wallet(app, app.wallets.summary)
         account = app.wallets.get_account(draft.account.address)
         if account is None or account.is_watch_only:
-            raise ChainroomError(f"Nothing was sent: the restored wallet has no key for {clean(draft.account.label)}.")
+            raise ChainroomError(
+                f"Nothing was sent because the restored wallet has no key for {clean(draft.account.label)}."
+            )
         return await review_and_send(app, draft._replace(account=account), note, title)
     if answer is not True:
         return False
@@ -147,7 +152,8 @@ def explain_no_replacement(payment: Payment | None) -> str:
     """Return why a payment can't be sped up or cancelled; empty if it can."""
     if payment is not None and payment.is_outgoing and payment.view.height is not None:
         return (
-            f"It is too late: block {payment.view.height} includes this payment. Only the recipient can send it back."
+            f"It is too late, because block {payment.view.height} includes this payment. "
+            "Only the recipient can send it back."
         )
     if payment is None or not payment.is_outgoing or not payment.view.is_waiting:
         return "Select one of your pending payments first."
@@ -207,7 +213,7 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
             end = len(re.split("[,;\t]", area.document.get_line(row))[0])
             area.replace(form.write_recipient(chosen), (row, 0), (row, end))
 
-    lead = "Enter one payment per line: recipient, amount, memo. Either all are paid, or none."
+    lead = "Enter one payment per line: recipient, amount, memo. Either everyone is paid or no one is."
     while True:  # back in the review leads to the list
         names = FormButton("Choose a name", pick, "f3")
         dialog = TextDialog(

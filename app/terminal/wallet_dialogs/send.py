@@ -393,7 +393,7 @@ class SendForm(Vertical):
             recipient = parse_link(text, self.app.ledger.decimals).recipient
             return recipient, self.get_name(recipient)
         if self._is_sender(text):
-            raise ChainroomError(f"{self.sender} is the sender. To pay it, select another account first.")
+            raise ChainroomError(f"{self.sender} is the sender. To pay this account, switch to another one first.")
         if not is_address(text):
             names = {recipient.name.casefold(): recipient.name for recipient in self.recipients}
             near = [other.name for other in self.recipients if fold_name(other.name).startswith(fold_name(text))]

@@ -26,7 +26,7 @@ DEFAULT_LABEL: Final = "Main"
 MASK: Final = "•••••••"
 PASSPHRASE: Final = (
     "▲ A passphrase is an optional extra word that you make up. Without it, the other words can't open this wallet. "
-    "If you forget or mistype it, they open a different, empty wallet without any warning."
+    "If you forget or mistype it, you will get a different, empty wallet without any warning."
 )
 
 
@@ -69,7 +69,8 @@ class WordGrid(CanvasWidget):
         """Reveal or mask the words. Raises Refused in presenter mode."""
         if self.app.is_presenting:
             raise Refused(
-                f"Presenter mode hides secrets. To leave it, close this and press {name_key('app.presenter')}."
+                "Presenter mode hides secrets. To turn it off, "
+                f"close this dialog and press {name_key('app.presenter')}."
             )
         self.reveal(is_revealed=not self.is_revealed)
 

@@ -99,7 +99,10 @@ class Captioner:
     def _describe_reorg(self, lost: BlockRecord, gauges: tuple[Gauge, ...]) -> Caption:
         if self.view.was_only_proposed:
             news = f"It was in a proposal for block #{lost.height}, which was never decided."
-            lesson = "A proposal counts only once it is decided, so nothing was undone. It waits for the next one."
+            lesson = (
+                "A proposal counts only once it is decided, so nothing was undone. "
+                "The payment awaits the next proposal."
+            )
             return Caption("Its proposal failed", "pending", news, lesson, gauges)
         news = f"It was in {self._name(lost)}, which lost"
         head = self.view.observer.head

@@ -23,7 +23,7 @@ class Finding(NamedTuple):
     blocks: tuple[BlockRecord, ...] = ()
 
 
-UNHARMED: Final = Finding("The grades are barely affected so far.")
+UNHARMED: Final = Finding("The grades have barely been affected so far.")
 
 
 class NetworkVerdict(NamedTuple):
@@ -100,7 +100,7 @@ def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict
     elif warnings:
         findings = []
     else:
-        lead = "The network works as designed." if designed else "Security and service are good."
+        lead = "The network is working as designed." if designed else "Security and service are good."
         findings = [Finding(lead)]
         tone = "good"
     findings += warnings

@@ -148,7 +148,8 @@ _NONCE: Final = Explanation(
     "The nonce of an account",
     "ledger/nonce",
     (),
-    "The number of its transactions in the chain. The next one must carry this number, so none can be executed twice "
+    "The number of this account's transactions in the chain. The next one must carry this number, "
+    "so none can be executed twice "
     "or out of order.",
 )
 _WAITING: Final = Explanation(

@@ -118,14 +118,14 @@ def _build_missing_block(world: World, block: Hash, at_us: TimeUs) -> Page | Not
     if refused is None or refusal is None:
         return NotThere(
             f"Block {shorten_hash(block)}",
-            f"No such block has been published by {format_clock(at_us)}. Go forward in time, or search with /.",
+            f"No such block had been published by {format_clock(at_us)}. Go forward in time, or search with /.",
         )
     title = f"Block #{refused.header.height} {shorten_hash(block)}"
     return Page(
         title=title,
         state="✗ refused",
         tone="bad",
-        meaning=f"{refusal.reason}. Its peers refused it, so it had no effect.",
+        meaning=f"{refusal.reason}. Peers refused this block, so it had no effect.",
         fields=build_refused_fields(world, refusal, refusal.rule, refusal.reason),
         tables=(),
         copy=(block.hex(), "the hash of the refused block"),
@@ -354,7 +354,7 @@ def _explain_hash(world: World, record: BlockRecord) -> Explanation:
     text = (
         "Read as a number, the hash must not be above the target, so it begins with zeros. The miner tried one nonce "
         "after another until it found such a hash. Any change to the block changes the hash, and the search starts "
-        f"again. To save time, the simulator uses a target {scale} times easier; the waiting times are the real ones."
+        f"again. To save time, the simulator uses a target {scale} times easier; the waiting times are unaffected."
     )
     return Explanation("The hash meets the target", presentation.explained["proposer"][0], tuple(numbers), text)
 

@@ -198,7 +198,7 @@ class Race:
         elif self._running:
             lead = f"Any attempt can win, and near misses don't count. The miners have {format_hashes(self._total)}/s."
         else:
-            lead = "No block will be found until a miner runs again."
+            lead = "No block will be found until a miner is running again."
         real = self.next.real_work
         simulated = f"a simulated block takes {format_hashes(self.next.work)}"
         if real == 1:
@@ -211,7 +211,7 @@ class Race:
 
 _REASONS: Final[dict[Status, str]] = {
     "too high": (
-        "This hash is above the target, so the miner tries the next nonce. Its header is that of a valid block "
+        "This hash is above the target, so the miner tries the next nonce. The header belongs to a valid block "
         "without payments. The simulation decides at random when each miner wins, and only then adds the payments and "
         "searches for the block's actual nonce. Nonces that would win earlier are left out here."
     ),

@@ -116,7 +116,10 @@ def build_proof_page(proof: Proof) -> Page:
         title="Proof",
         state=state,
         tone=tone,
-        meaning="It was verified from the document alone, as chainroom verify-proof does. x: save · k: change a digit",
+        meaning=(
+            "The proof was verified from the document alone, as chainroom verify-proof does. "
+            "x: save · k: change a digit"
+        ),
         fields=(
             NamedValue("result", "result", result, tone, has_why=True),
             NamedValue("block", "block", block, "accent", entity=Entity("block", bytes.fromhex(block))),

@@ -106,7 +106,8 @@ def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
         return BlockStatus("pending", 0, "proposed", get_promise(world).waits)
     if known.get_status(record) == "undecided":
         meaning = (
-            f"It competes with the chain of #{head.height} {shorten_hash(head.hash)}. The next blocks will decide "
+            f"It competes with the chain ending in #{head.height} {shorten_hash(head.hash)}. "
+            "The next blocks will decide "
             "which wins."
         )
         return BlockStatus("pending", 0, "undecided fork", meaning)

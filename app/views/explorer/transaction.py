@@ -306,7 +306,7 @@ def _explain_fee(signed: SignedTransaction, receipt: Receipt | None, ledger: Led
     )
     text = (
         "Gas measures the work that a transaction takes. The base fee is burned, as on Ethereum: these coins no "
-        "longer exist, so that proposers gain nothing by filling their own blocks. On Bitcoin, miners get the whole "
+        "longer exist, so proposers gain nothing by filling their own blocks. On Bitcoin, miners get the whole "
         "fee. The tip is limited to what remains of the fee cap after the base fee."
     )
     return Explanation("How the fee was calculated", "ledger/base-fee", numbers, text)

@@ -91,7 +91,7 @@ def _list_notes(groups: Sequence[Sequence[Row]], keys: Sequence[str], x: str, y:
     missing = sum(not _has_values(row, x, y) for row in rows)
     runs = max(map(len, groups))
     seeds = f"up to {runs}" if missing else runs
-    notes = [f"Means of {seeds} seeds, with their 95 % intervals." if runs > 1 else "Each point is one run."]
+    notes = [f"Means over {seeds} seeds, with their 95 % intervals." if runs > 1 else "Each point is one run."]
     if missing:
         notes.append(f"The plot leaves out {missing} of {len(rows)} runs, which had no value.")
     if unmeasured := describe_unmeasured(rows):

@@ -78,7 +78,7 @@ def finish(proposal: MultisigProposal) -> SignedTransaction:
     if proposal.missing_count:
         needed = proposal.policy.threshold
         count = len(proposal.signatures)
-        sentence = f"This payment needs signatures from {needed} of the account's keys, but it has {count}."
+        sentence = f"This payment needs signatures from {needed} of the account's keys, but has only {count}."
         raise InvalidInput("signatures", count, f"{needed} of the policy's keys", sentence=sentence)
     return join_signatures(proposal.transaction, proposal.signatures)
 

@@ -290,7 +290,7 @@ _TO_SELLERS: Final[dict[State, str]] = {
     "pending": "Don't hand the goods over yet: until the payment is in a block, its sender can simply cancel it.",
     "queued": "Don't hand the goods over yet: this payment may never arrive.",
     "replaced": "Don't hand the goods over: the sender cancelled this payment and kept the coins, unless your history "
-    "shows another one instead.",
+    "shows a replacement.",
     "expired": "Don't hand the goods over: you have received nothing.",
 }
 _TO_OTHERS: Final[dict[State, str]] = {
@@ -309,15 +309,18 @@ _EXPLAIN: Final[dict[State, str]] = {
         "{why}"
     ),
     "queued": "The node has it, but it can't go into the next block. {why}",
-    "replaced": "{why} A nonce can be used only once, so neither its amount nor its fee was paid.",
+    "replaced": "{why} A nonce can be used only once, so neither the amount nor the fee was paid.",
     "expired": "{why} No coins moved. Try again with a higher fee.",
     "refused": "The node refused it, so it never reached the network and nothing was paid. {why}",
 }
 FEE: Final = Explanation(
     "The fee",
     "ledger/base-fee",
-    text="The sender pays the fee. It is the same for 5 coins as for 5000, because it buys room in a block. It rises "
-    "while blocks are full, and falls while they have room. Payments with a higher fee go first.",
+    text=(
+        "The sender pays the fee. The fee is the same for 5 coins as for 5000, "
+        "because it buys room in a block. It rises "
+        "while blocks are full, and falls while they have room. Payments with a higher fee go first."
+    ),
 )
 
 

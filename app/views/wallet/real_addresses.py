@@ -12,7 +12,7 @@ from chain.wallet.mnemonic import Phrase, to_seed
 from chain.wallet.secret import Secret
 
 WHY_EMPTY: Final = (
-    "If a restored wallet looks empty, it may use another derivation path or address type, or lack your passphrase. "
+    "If a restored wallet looks empty, it may use another derivation path or address type, or need your passphrase. "
     "The coins are still at the address that received them."
 )
 MISSING: Final = (

@@ -110,7 +110,7 @@ def test_the_verdict_is_the_diagnosis_unless_the_grades_know_better(chainroom: C
     assert answers["alone"]["diagnosis"]["cause"] == "healthy"
     for name in ("trusting", "alone"):
         assert "By design, security is F: a single node can" in chainroom("analyse", name).stdout
-    assert answers["trusting"]["verdict"] == "The network works as designed."
+    assert answers["trusting"]["verdict"] == "The network is working as designed."
     assert "as n03 sees it" in chainroom("analyse", "censored", "--node", 3).stdout
     assert "0 to 11" in chainroom("analyse", "censored", "--node", 12).stderr
 

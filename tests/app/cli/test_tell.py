@@ -51,7 +51,9 @@ def test_the_return_of_a_minority_does_not_suggest_that_the_others_are_missing(t
 def test_a_payment_that_the_accounts_simulated_owner_replaces_says_so(tmp_path: Path) -> None:
     lines = narrate(tmp_path, "60s partition n00 n02 n05 for 3m\n80s pay 5 to Ana\n", "--seed", "2", "--until", "5m")
     (replaced,) = (line for line in lines if "was replaced" in line)
-    assert replaced.endswith("You share this account with Tomas, a simulated person, who sent that one through n11.")
+    assert replaced.endswith(
+        "You share this account with Tomas, a simulated person, who sent that transaction through n11."
+    )
 
 
 def test_nobody_else_is_blamed_for_a_replacement_of_your_own(tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ PLOTS = {
     "attack-oracle": ("21m", "spot price", "lent all it had", "reverted"),
     "attack-reentrancy": ("16m", "two banks", "again and again", "reverted"),
     "attack-sandwich": ("22m", "wait in the mempool", "before a careless trade", "minimum output"),
-    "auctions": ("8m", "up for sealed bids", "wins “", "revealed bids was", "forfeiting the deposit"),
+    "auctions": ("8m", "up for sealed bids", "wins “", "revealed bids was", "lose their deposit"),
     "classroom-hybrid": ("2m", "for members", "can't show that its entries are true", "is anchored"),
     "classroom-private": ("9m", "for members", "confidential text", "refused", "may now read", "no longer propose"),
     "crowdfunding": ("13m", "pledged", "is funded", "missed its goal"),

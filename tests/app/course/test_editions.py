@@ -41,7 +41,7 @@ def test_a_file_without_a_version_gets_that_of_its_words(old, new, version):
 
 @pytest.mark.parametrize("version", [1, RULES_VERSION + 1])
 def test_refuses_rules_that_this_release_lacks(version):
-    with pytest.raises(ChainroomError, match="line 1: rules"):
+    with pytest.raises(ChainroomError, match="line 1: 'rules'"):
         read(f"rules = {version}\n{FORKS}")
 
 

@@ -41,7 +41,7 @@ def test_an_address_in_any_form_and_on_any_number_of_lines(address, width):
 def test_a_shortened_address_is_never_completed_for_a_payment(address):
     with pytest.raises(InvalidAddress) as refusal:
         decode_address(shorten_address(address))
-    assert "copy the whole one" in explain_mistake(refusal.value)
+    assert "Copy the whole address" in explain_mistake(refusal.value)
 
 
 @given(amounts, ledgers)

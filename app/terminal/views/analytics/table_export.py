@@ -42,13 +42,13 @@ async def _save(app: Program, table: BlockTable, path: str) -> None:
         with app.waits.begin(WorkView("Computing the table")) as wait:
             text = await _compute(table, wait)
     except Cancelled:
-        app.show_notice("Saving the table was cancelled, and no file was written.")
+        app.show_notice("The table export was cancelled, so no file was written.")
         return
     try:
         app.show_notice(f"The file is saved as {write_text(path, text)}.")
     except ChainroomError as error:  # the work must not be lost
         app.report(error)
-        app.push_screen(build_save_dialog(FILE_NAME, text, lead="The table is ready. Choose another file for it."))
+        app.push_screen(build_save_dialog(FILE_NAME, text, lead="The table is ready. Save it to a different file."))
 
 
 async def _compute(table: BlockTable, wait: Wait) -> str:

@@ -63,7 +63,7 @@ async def _collect(app: Program, text: str, origin: SourceOrigin, toolchain: Too
 def _build_import_question(file: Path) -> Dialog:
     lead = (
         f"This source imports a file from outside its project:\n\n{clean(str(file), 300)}\n\n"
-        "Allow imports from that folder? If you deploy the contract, everyone who opens the run can read them."
+        "Allow imports from that folder? If you deploy the contract, anyone who opens the run can read those files."
     )
     return Dialog(Form(title="Import from another folder", lead=lead, button="Allow", way_back="esc don't read it"))
 

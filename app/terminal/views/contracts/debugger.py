@@ -303,7 +303,7 @@ class DebuggerScreen(Panels, RunScreen):
         step = debugger.step
         artifact = debugger.get_artifact(debugger.call)
         reason = artifact.reasons.get(step.pc, "") if artifact and not debugger.creates(debugger.call) else ""
-        text = f"{explain_opcode(step.name)} Operands come from the top of the stack, and results go there. "
+        text = f"{explain_opcode(step.name)} Operands are taken from the stack, and results are pushed onto it. "
         text += f"The compiler added this check: {reason}." if reason else "Each step costs gas, which the caller pays."
         numbers = (("gas left", str(step.gas)), ("cost", str(step.cost)), ("words on the stack", str(len(step.stack))))
         return Explanation(f"{step.name} at {step.pc}", "evm/opcode", numbers, text)

@@ -196,7 +196,8 @@ class EntityPage(PageScreen):
             key = block and block.hash
         page = TamperPage(Hash(key), payment=payment) if isinstance(key, bytes) else None
         self._push(
-            page, f"This isn't in a block yet. Wait for one, or choose a block, then press {name_key('page.tamper')}."
+            page,
+            f"This isn't in a block yet. Wait until it is, or choose a block, then press {name_key('page.tamper')}.",
         )
 
     def action_debug(self) -> None:
@@ -224,7 +225,7 @@ def show_safety(app: WalletProgram) -> None:
     if paid is None or record is None or get_including_block(world, record, at_us) is None:
         known = (record for record in world.transactions.records if get_including_block(world, record, at_us))
         if (first := next(known, None)) is None:
-            app.show_notice("No payment is in a block yet. Let the clock run, then try again.")
+            app.show_notice("No block contains a payment yet. Let the clock run, then try again.")
             return
         paid = Entity("transaction", first.id)
     app.open_entity(paid)

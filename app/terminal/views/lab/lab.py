@@ -255,7 +255,7 @@ class LabView(Panels, View):
                 sentence = "This works only in a run that was created from a scenario."
                 raise InvalidScenario("run", "this one", "a run created from a scenario", sentence=sentence)
             if not self._chosen:
-                sentence = "Select at least one protocol with enter."
+                sentence = "Press enter to select at least one protocol."
                 raise InvalidInput("protocols", "none", "one or more: select them with enter", sentence=sentence)
         except ChainroomError as error:
             self._show_state(describe_error(error))

@@ -191,7 +191,7 @@ class AccessPage(Panels, RunScreen):
         checked = verify(session.simulation.world, anchor, session.cursor_us)
         if checked is None:
             self.app.show_notice(
-                "This anchor is still pending: no public block includes it yet. Try again later.", "warning"
+                "This anchor is still pending because no public block includes it yet. Try again later.", "warning"
             )
             return
         text = json.dumps(checked[1], indent=2)

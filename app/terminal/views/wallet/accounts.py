@@ -61,7 +61,7 @@ def show_qr(app: WalletProgram) -> None:
 
 def rename_account(app: WalletProgram) -> None:
     account = need_wallet(app)
-    lead = f"Only the name in this wallet changes. The address stays {write_account(account, app.ledger)}."
+    lead = f"The name changes only in this wallet. The address stays {write_account(account, app.ledger)}."
 
     @app.wallets.guard
     def rename(values: Values) -> None:
@@ -158,7 +158,7 @@ async def add_locked(app: WalletProgram) -> None:
 
     lead = (
         f"Only the key of {clean(account.label, 40)} can spend its coins, and only after that time. The chain enforces "
-        "this, so you can't unlock it earlier."
+        "this, so you can't unlock the coins early."
     )
     field = Field("until", "locked until", "in 1h", MOMENTS)
     policy = await app.push_screen_wait(

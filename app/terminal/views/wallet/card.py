@@ -19,7 +19,7 @@ from app.views.wallet.balances import AccountView
 from app.views.wallet.payment_history import describe_keys
 from app.views.wallet.wallet import Wallets
 
-NOT_SAVED: Final = "Not saved: changes are lost when this tab closes."
+NOT_SAVED: Final = "Not saved: changes will be lost when this tab closes."
 
 
 def build_card(

@@ -104,7 +104,7 @@ class PaymentHistory(PaymentRows):
         def keep(values: Values) -> None:
             labels.set_transaction_label(payment.id, values["label"])
 
-        lead = "Only you see this note. It is exported with your other labels. Leave it empty to remove it."
+        lead = "Only you can see this note. It is exported with your other labels. To remove it, clear the field."
         field = Field("label", "label", labels.get_transaction_label(payment.id), "what this was for")
         self.app.push_screen(
             Dialog(Form(title="Label the payment", lead=lead, fields=[field], button="Save", act=keep))

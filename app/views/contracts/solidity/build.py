@@ -110,7 +110,7 @@ def check_size(contract: Artifact, max_code_bytes: int) -> None:
     """Raise CompileFailed if the chain would not accept the contract."""
     if len(contract.runtime) > max_code_bytes:
         size = f"{len(contract.runtime)} bytes of code, and this chain allows {max_code_bytes}"
-        raise fail(f"{contract.name} has {size}. Move some of it into a library or another contract.")
+        raise fail(f"{contract.name} has {size}. Move some code into a library or another contract.")
 
 
 def _build_request(sources: SourceSet, overruled: Sequence[Pragma], settings: Mapping[str, Any]) -> dict[str, Any]:

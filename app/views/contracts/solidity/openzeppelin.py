@@ -70,6 +70,6 @@ def advise(package: NpmPackage | None, excerpt: str, lacks_owner: bool) -> str:
     if package is not OPENZEPPELIN:
         return ""
     if lacks_owner:
-        return f"Since OpenZeppelin 5, Ownable needs its first owner: write “Ownable(msg.sender)”, or {_USE_4}."
+        return f"Since OpenZeppelin 5, Ownable requires an initial owner: write “Ownable(msg.sender)”, or {_USE_4}."
     idiom = _IDIOMS_OF_4.search(excerpt)
     return f"This use of {idiom[0]} is from OpenZeppelin 4: {_USE_4}." if idiom else ""

@@ -29,14 +29,14 @@ ATTACKS: Final = (
         function="reveal",
         is_success=False,
         stop=Breakpoint("sealed_puzzle", "reveal", '"not what you committed to"'),
-        clue="The commitment includes the solver's address: the same answer from anyone else has a different hash.",
+        clue="The commitment includes the solver's address, so the same answer from anyone else has a different hash.",
         due_us=SEALED_US,
     ),
 )
 HEADLINES: Final = (
     "The first answer in a block wins the prize; until then everyone can read it in the mempool.",
     "The watcher copied the answer from the mempool, paid twice the tip, and got in first.",
-    "Copying a sealed answer did not help: only the solver can reveal it.",
+    "Copying a sealed answer did not help, because only the solver can reveal it.",
 )
 MAX_LINES: Final = 14
 

@@ -8,7 +8,7 @@ from app.views.contracts.exploits import Breakpoint, Exploit, build_attack_story
 from app.views.contracts.reader import ContractReader, Story
 from chain.economy.applications.attack_integers import FORGED, FORGED_US, STRANGER, TOKENS, TRIED_US
 
-OPENING: Final = "Two tokens are deployed, which handle multiplication differently."
+OPENING: Final = "Two tokens are deployed. They handle multiplication differently."
 ATTACKS: Final = (
     Exploit(
         title="tokens out of nothing",
@@ -34,7 +34,7 @@ ATTACKS: Final = (
 )
 HEADLINES: Final = (
     "Holders pay each other in two tokens; one of them does not check for overflow.",
-    "A stranger who owned nothing sent 2²⁵⁶ tokens: the contract computed a total of 0.",
+    "A stranger who owned nothing sent 2²⁵⁶ tokens, because the contract computed a total of 0.",
     "The safe token checks each multiplication, so the call reverted.",
 )
 SUMS: Final = (

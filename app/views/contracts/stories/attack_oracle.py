@@ -17,7 +17,9 @@ ATTACKS: Final = (
         function="attack",
         is_success=True,
         stop=Breakpoint("spot_oracle", "price", "return reserve"),
-        clue="During the flash loan the market reads the price of gold: the pool now quotes 25 times the old price.",
+        clue=(
+            "During the flash loan the market reads the price of gold, and the pool now quotes 25 times the old price."
+        ),
         due_us=ROBBED_US,
         repair="Repaired in average_oracle.vy: `self.average` over minutes, not a spot price.",
     ),
@@ -35,7 +37,7 @@ ATTACKS: Final = (
 HEADLINES: Final = (
     "Two markets lend cash against gold; one uses the spot price, the other an average.",
     "Gold briefly looked 25 times as valuable, so the market lent all it had against a little gold.",
-    "A single block does not move an average: the same call reverted.",
+    "A single block does not move an average, so the same call reverted.",
 )
 
 

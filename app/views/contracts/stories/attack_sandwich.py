@@ -21,7 +21,7 @@ ATTACKS: Final = (
         stop=_CHECK,
         clue="The attacker bought earlier in this block. The minimum output is 0, so the trade accepts any price.",
         due_us=people.CARELESS_US[0],
-        repair="Repaired by a `least_out` just below the quote: router.vy reverts below it.",
+        repair="Repaired by a `least_out` just below the quote: router.vy reverts on a lower output.",
         beside=people.SANDWICHER,
     ),
     Exploit(
@@ -39,7 +39,7 @@ ATTACKS: Final = (
 HEADLINES: Final = (
     "Traders swap gold and silver; their trades first wait in the mempool.",
     "An attacker bought before a careless trade and sold after it, all in one block.",
-    "The careful trade sets a minimum output, so a sandwich either reverts it or makes no profit.",
+    "The careful trade sets a minimum output, so a sandwich either makes it revert or earns nothing.",
 )
 
 

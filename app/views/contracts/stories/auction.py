@@ -19,7 +19,7 @@ BAR: Final = 16
 SENTENCES: Final = {
     "Started": "{seller} puts “{text}” up for {how} bids.",
     "Settled": "{winner} wins “{text}” for {price:coins}.",
-    "Bid": "{bidder} bids {amount:coins} in the open auction; others have at least five minutes to bid more.",
+    "Bid": "{bidder} bids {amount:coins} in the open auction; others have at least five minutes to bid higher.",
     "Committed": "{bidder} submits a sealed bid with a deposit of {deposit:coins}.",
     "Revealed": "{bidder} reveals a bid of {amount:coins}.",
     "Forfeited": "{bidder} did not reveal the bid and loses the deposit to the seller.",
@@ -79,7 +79,7 @@ def _describe_outcome(reader: ContractReader, settled: EmittedEvent, events: lis
         highest = reader.coins(max(bid["amount"] for bid in revealed))
         sentences.append(f"The highest of {plural(len(revealed), 'revealed bid')} was {highest}.")
     if hidden := len(sealed) - len(revealed):
-        sentences.append(f"{plural(hidden, 'bid')} stayed sealed, forfeiting the deposit.")
+        sentences.append(f"{plural(hidden, 'bid')} stayed sealed. Unrevealed bids lose their deposit.")
     return " ".join(sentences)
 
 

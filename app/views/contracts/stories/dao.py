@@ -12,7 +12,7 @@ from app.views.contracts.reader import NOBODY, Chart, ContractReader, EmittedEve
 from chain.units import SECOND
 
 OPENING: Final = "Twelve members are founding a DAO."
-CAVEAT: Final = "The chain counts shares: it can't know how many people hold the keys."
+CAVEAT: Final = "The chain counts shares, but can't know how many people hold the keys."
 MAX_SHOWN: Final = 5
 MAX_OWNERS: Final = 3
 BAR: Final = 40
@@ -28,7 +28,7 @@ TONES: Final[dict[str, Tone]] = {
     "cancelled": "muted",
 }
 SENTENCES: Final = {
-    "Transfer": "{receiver} got {amount} votes from {sender}: they count for new proposals only.",
+    "Transfer": "{receiver} got {amount} votes from {sender}, which count only for new proposals.",
     "Proposed": "{proposer} proposes: “{text}”.",
     "Voted": "{voter} voted {way} “{text}”: {yes} to {no}.",
     "Executed": "“{text}” was executed: {yes} votes to {no}.",

@@ -170,7 +170,7 @@ def _build_headline(reader: ContractReader, trades: list[Trade]) -> str:
     worse = f"{100 * last.slippage:.2f} % worse than the price before"
     what = f"{reader.name(last.trader)} swapped {last.describe(2, 'for')}, {worse}"
     if last.slippage >= DEAR:
-        return f"{what}. That is too large for this pool, so the next trader profits."
+        return f"{what}. That trade is too large for this pool, so the next trader profits."
     return f"{what}."
 
 

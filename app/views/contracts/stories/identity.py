@@ -14,7 +14,7 @@ from chain.economy.applications.identity import KINDS, OFFICES, QUESTIONS, READE
 from chain.units import SECOND
 
 OPENING: Final = "The university is deploying the registers of identities and credentials."
-CAVEAT: Final = "The chain shows who issued a claim. It can't know whether it is true."
+CAVEAT: Final = "The chain shows who issued a claim. It can't know whether the claim is true."
 CARD: Final = 38
 WORDS: Final[dict[Tone, str]] = {"muted": "hidden", "good": "shown", "bad": "changed"}
 """State of a claim on the card."""
@@ -22,7 +22,7 @@ MAX_ROWS: Final = 8
 MAX_HASHES: Final = 4
 SENTENCES: Final = {
     "Issued": "{issuer} issued a credential to {subject}; the chain only holds its hash.",
-    "Revoked": "The {kind} of {subject} was revoked ({reason}) and will never be valid again.",
+    "Revoked": "{subject}'s {kind} was revoked ({reason}) and will never be valid again.",
     "KeyAdded": "{identity} registered a signing key for their identity.",
     "KeyRevoked": "{identity} revoked a key.",
     "GuardianChanged": "{identity} named {guardian} as guardian in case the key gets lost.",

@@ -31,7 +31,10 @@ def build_story(reader: ContractReader) -> Story:
 def _build_headline(reader: ContractReader, payments: int, closed: EmittedEvent | None) -> str:
     if closed:
         earned = reader.coins(closed.values["amount"])
-        return f"{plural(payments, 'payment')}, two transactions: the shop proved its {earned} with the last hash."
+        return (
+            f"{plural(payments, 'payment')}, two transactions: the shop proved it had earned {earned} with the "
+            "last hash."
+        )
     if payments < MILESTONE:
         return "The channel is open: for each page, the reader pays the shop with a hash, not a transaction."
     if payments == PAYMENTS:

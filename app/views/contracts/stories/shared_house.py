@@ -18,13 +18,13 @@ SENTENCES: Final = {
     "new shares": "The contract now holds the deed, and the {receiver} has all {amount} shares.",
     "moved shares": "{sender} transferred {shares} to {receiver}; rent paid before that still belongs to {sender}.",
     "new house": "The registry issued deed {token_id}, {house}, to {receiver}.",
-    "moved house": "{sender} transferred the deed of {house} to {receiver}.",
+    "moved house": "{sender} transferred the deed for {house} to {receiver}.",
 }
 
 
 def build_story(reader: ContractReader) -> Story:
     if not reader.is_deployed("deed") or not reader.read("deed", "totalSupply"):
-        return Story("The land registry opens and issues the deed of a house, an NFT.")
+        return Story("The land registry opens and issues the deed to a house as an NFT.")
     owner = reader.name(reader.read("deed", "ownerOf", HOUSE))
     house = reader.read("deed", "tokenURI", HOUSE)
     if not reader.is_deployed("fraction") or not reader.read("fraction", "totalSupply"):

@@ -11,7 +11,7 @@ from chain.contracts.library import load_artifact
 from chain.units import SECOND
 
 OPENING: Final = "Five owners are deploying a vault."
-CAVEAT: Final = "The chain checks keys. It can't know whether their owners still hold them."
+CAVEAT: Final = "The chain checks keys. It can't know whether the owners still hold their keys."
 MAX_ROWS: Final = 9
 PERSON: Final = 9
 """Width of an owner's column."""
@@ -20,8 +20,8 @@ ENDS: Final[dict[str, tuple[str, Tone]]] = {"paid": ("✓ paid", "good"), "cance
 SENTENCES: Final = {
     "Proposed": "{owner} proposes {what}; {missing} more owners must approve.",
     "Approved": "{owner} approved {what}: {then}.",
-    "ApprovalTakenBack": "{owner} revoked the approval of {what}: {count} of {threshold} remain.",
-    "Executed": "The delay has ended: the vault paid {what}.",
+    "ApprovalTakenBack": "{owner} revoked their approval of {what}: {count} of {threshold} remain.",
+    "Executed": "The delay has ended, and the vault paid {what}.",
     "Cancelled": "{proposer} withdrew the proposal: {what}.",
 }
 
@@ -108,7 +108,7 @@ def _build_headline(reader: ContractReader, proposals: list[VaultProposal], thre
         return f"The vault is open: customers pay in, and nothing leaves it until {threshold} owners approve."
     proposal = proposals[last.values.get("proposal", -1)]
     if last.name not in SENTENCES or (last.name == "Executed" and proposal.values["data"]):
-        return "The owners replaced a key: approvals by the old one no longer count."
+        return "The owners replaced a key, so approvals from the old one no longer count."
     count = len(proposal.approvals)
     name = "Proposed" if last.name == "Approved" and count == 1 else last.name
     then = "the delay begins" if count == threshold else f"{count} of {threshold}"

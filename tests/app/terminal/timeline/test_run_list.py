@@ -301,7 +301,7 @@ async def test_an_imported_class_opens_from_its_row_and_its_only_save_says_so(sa
         await player.press("o", *"7A")
         await player.see("1 student · 1 question", "in the save moved")
         await player.press("f8")
-        await player.see("“moved” will be deleted", "No other save has")
+        await player.see("“moved” will be deleted", "No other save contains")
         await player.press("escape", "enter")
         await player.see("chainroom  7A")
         assert player.session.simulation.log == school.host.session.simulation.log

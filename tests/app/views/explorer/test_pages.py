@@ -256,7 +256,7 @@ def test_search_finds_addresses_nodes_and_names(story: Any, holders: Holders) ->
 def test_search_finds_only_what_existed(story: Any, holders: Holders) -> None:
     found = find(story, holders, story.transaction.hex(), "first")
     assert found.results == ()
-    assert "has been published by 00:00:19.000" in found.message
+    assert "had been published by 00:00:19.000" in found.message
 
 
 @pytest.mark.parametrize(
