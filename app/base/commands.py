@@ -183,7 +183,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("access.public", "u", "Public", "See the public chain and its anchors.", "list('public')", scope="access"),
     CommandSpec("access.export", "ctrl+e,e", "Export", "Write the selected anchor's proof to a file.", "export", scope="access"),
     # The page of a node
-    CommandSpec("node.stop", "x", "Stop / start", "Stop the node from sending and receiving, or start it again.", "do('stop')", scope="node"),
+    CommandSpec("node.stop", "x", "Stop / start", "Take the node offline, or bring it back online.", "do('stop')", scope="node"),
     CommandSpec("node.cut", "C", "Cut / reconnect", "Cut all of the node's links so that it continues alone, or restore them.", "do('cut')", scope="node"),
     CommandSpec("node.lag", "l", "Lag", "Delay this node's messages; press again to remove the delay.", "do('lag')", scope="node"),
     CommandSpec("node.next", "right_square_bracket", "Next node", "Go to the next node's page.", "turn(1)", scope="node", back_key="left_square_bracket"),

@@ -293,7 +293,7 @@ def _build_move_question(*, is_earlier: bool) -> Form:
         return Form("Take the class back?", lead, button="Go back", way_back="esc keep the newer network")
     lead = (
         "If the class moves to this network, it keeps its answers, but its coins and payments stay behind. "
-        f"If you are only visiting, the class will be on hold until you press {name_key('run.own')}."
+        f"If you only visit this run, the class will be on hold until you press {name_key('run.own')}."
     )
     return Form("Take the class along?", lead, button="Take it along", way_back="esc only visit")
 

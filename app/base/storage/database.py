@@ -103,7 +103,7 @@ def read_entries(
 
 def describe_damage(reason: object, what: str) -> str:
     """Return a message with the reason, what is unreadable, and a remedy."""
-    return f"{reason}. So {what} cannot be read. You can restore the file from a copy. Otherwise, the damaged file is kept."
+    return f"{reason}. So {what} cannot be read. You can restore the file from a copy. The damaged file is kept."
 
 
 def open_tables(tables: Tables) -> TinyDB:

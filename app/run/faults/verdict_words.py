@@ -102,7 +102,7 @@ def _iter_safety_notes(notes: Notes) -> Iterator[str]:
         if len(thefts) == 1:
             yield f"A double spend succeeded: a merchant lost a payment after waiting for {waited}."
         else:
-            yield f"{len(thefts)} double spends succeeded: merchants lost payments after waiting for up to {waited}."
+            yield f"{len(thefts)} double spends succeeded: merchants lost payments despite waiting up to {waited}."
     if count := notes["displaced_payments"]:
         payments = plural(count, "payment")
         yield f"Double spending undid {payments} that had been confirmed on a competing branch."

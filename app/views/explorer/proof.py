@@ -108,7 +108,7 @@ def build_proof_page(proof: Proof) -> Page:
     block: str = proof.document["block"]
     tone: Tone = "good" if verdict.is_good else "bad"
     text = (
-        "Each step hashes part of the document and compares the result. Anyone with the hash of the block can repeat "
+        "Each step hashes part of the document and checks the result. Anyone with the hash of the block can repeat "
         "this. No other transaction or balance gives the same hashes."
     )
     trusted = "".join(f" On trust: {assumption}." for assumption in verdict.trusted)

@@ -46,4 +46,4 @@ def test_a_healing_finds_its_fault_although_an_earlier_one_was_refused():
         run.run_until(run.now_us + 5 * SECOND)
     comparison = compare(run, "raft")
     assert comparison.applied == {1, 3}
-    assert "old-keys" in comparison.refusals[0]
+    assert "old keys" in comparison.refusals[0]

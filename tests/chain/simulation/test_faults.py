@@ -151,7 +151,7 @@ def test_churn_takes_nodes_offline_until_it_ends(simulation: Simulation) -> None
 
 @pytest.mark.parametrize("where", ["atlantis", "n12", "n03-", "europe-atlantis"])
 def test_rejects_an_unknown_location_and_lists_the_valid_ones(simulation: Simulation, where: str) -> None:
-    with pytest.raises(CommandRefused, match="half, minority, all, north-america, europe"):
+    with pytest.raises(CommandRefused, match=r"north-america, europe.*half, minority or all"):
         simulation.submit(c.Partition(where=where))
 
 

@@ -101,7 +101,7 @@ def test_full_disk_changes_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPat
         raise OSError(errno.ENOSPC, "No space left on device")
 
     monkeypatch.setattr(os, call, fail)
-    with pytest.raises(StorageError, match=r"file: cannot be written: .*; nothing was changed; free some disk space"):
+    with pytest.raises(StorageError, match=r"file cannot be written: .*; nothing was changed; free some disk space"):
         write_whole(path, b"two", keep_as=tmp_path / "file.bak")
     monkeypatch.undo()
     assert path.read_bytes() == b"one"
@@ -114,7 +114,7 @@ def test_new_file_never_replaces_one(tmp_path: Path) -> None:
         write_new(tmp_path / "file", b"two")
     assert (tmp_path / "file").read_bytes() == b"one"
     assert get_names(tmp_path) == ["file"]
-    with pytest.raises(StorageError, match="nothing was changed"):
+    with pytest.raises(StorageError, match="because the folder"):
         write_new(tmp_path / "nowhere" / "file", b"")
 
 
@@ -145,7 +145,7 @@ def test_a_pipe_does_not_block(tmp_path: Path) -> None:
 
 def test_reports_a_directory_that_cannot_be_created(tmp_path: Path) -> None:
     (tmp_path / "file").touch()
-    with pytest.raises(StorageError, match="cannot create this directory"):
+    with pytest.raises(StorageError, match="cannot be created"):
         make_directory(tmp_path / "file" / "below")
 
 
