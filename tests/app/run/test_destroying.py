@@ -55,13 +55,13 @@ NO_WORK = {
     "app/tab/on_demand.py": {"write_bytes"},  # downloaded modules
     "app/tab/program.py": {"write_whole", "unlink"},  # the open view; an export that the browser has downloaded
     "app/tab/pupil.py": {"write_whole"},  # a token
-    "app/terminal/wallet_dialogs/program.py": {"write_whole"},  # the form that is being filled in
     "app/views/contracts/solidity/toolchain.py": {"write_whole"},  # downloads
     "app/views/explorer/inspector/esplora.py": {"write_whole"},  # downloads
     "app/views/lab/sweep_table.py": {"write_whole"},  # the table that a sweep adds its rows to
     "app/views/wallet/address_book.py": LIST,
     "app/views/wallet/labels.py": LIST,
     "app/views/wallet/scheduled_payments.py": LIST,
+    "app/views/wallet/unsent_proposals.py": {"remove_file", "write_whole"},  # more signatures; sent or deleted
     "app/web/desk.py": {"write_bytes", "unlink"},  # temporary copies
 }
 """All other code that removes or replaces a file, and how."""
