@@ -70,7 +70,7 @@ def find_later(saves: Saves, session: Session, record: ClassRecord) -> SavedStat
 
 def describe_later(later: Session) -> str:
     """Return what follows “The class” if it goes on in another run than the requested one."""
-    return f"{'is in a lesson' if later.is_lesson else 'has a later network'}, and continues there"
+    return f"{'is in a lesson' if later.is_lesson else 'has a newer network'}, and continues there"
 
 
 def is_behind(session: Session, network: SaveDocument) -> bool:

@@ -139,7 +139,7 @@ async def test_an_older_save_gives_all_answers_and_the_later_network(home, capsy
     await home.begin("Eva")
     await home.stop()
     home.open("Monday")
-    assert "has a later network, and continues there" in capsys.readouterr().err
+    assert "has a newer network, and continues there" in capsys.readouterr().err
     assert (home.classroom.id, home.host.session.simulation.log) == (class_id, log)
     assert await home.read_report() == WHY | {"Cem": {"How?": "yes"}}
     await home.stop()
