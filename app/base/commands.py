@@ -52,10 +52,10 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.start", "home", "Go to the start", "Show the first moment of the run.", "steer('seek', 0)", scope=RUN),
     CommandSpec("run.moments", "", "Go to a moment", "List forks, reorgs, faults, bookmarks and your payments.", "app.page('timeline.bookmarks:ask_moment')", scope=RUN),
     CommandSpec("run.next-mark", "right_curly_bracket", "Next mark", "Go to the next fork, reorg, fault, bookmark or payment.", "app.page('timeline.bookmarks:go_on', 1)", scope=RUN, back_key="left_curly_bracket"),
-    CommandSpec("run.next-caption", "pagedown", "Next caption", "Play to the next caption and pause on its screen. Press again to skip straight to it.", "app.slide(1)", scope=RUN, back_key="pageup"),
+    CommandSpec("run.next-caption", "pagedown", "Next caption", "Play to the next caption, show its screen and pause. Press again to skip to that caption.", "app.slide(1)", scope=RUN, back_key="pageup"),
     CommandSpec("run.bookmark", "", "Bookmark", "Mark this moment, and write or edit its caption and your note.", "app.page('timeline.caption_dialog:ask_caption')", scope=RUN),
-    CommandSpec("run.share", "", "Copy this moment", "Copy this moment as a line that others can open.", "app.page('timeline.bookmarks:share')", scope=RUN),
-    CommandSpec("run.branch", "B", "Branch here", "Start another future from this moment. The current one is kept.", "branch", scope=RUN),
+    CommandSpec("run.share", "", "Copy this moment", "Copy this moment as a line of text that others can open.", "app.page('timeline.bookmarks:share')", scope=RUN),
+    CommandSpec("run.branch", "B", "Branch here", "Start another future from this moment. The current future is kept.", "branch", scope=RUN),
     CommandSpec("run.futures", "", "Futures", "Show how this run has branched; switch to another future, or compare the two.", "app.page('timeline.run_list:ask_future')", scope=RUN),
     CommandSpec("run.ahead", "H", "A hundred futures", "Simulate how the run may continue, for example to see how often a payment is reversed.", "app.page('timeline.futures:sample_futures')", scope=RUN),
     CommandSpec("run.switch", "", "Try another consensus", "Replay this run, with your payments and faults, under another protocol, and compare.", "app.page('timeline.switching:ask_protocol')", scope=RUN),
@@ -99,8 +99,8 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("thing.open", "enter", "Open", "Open the selected item's page.", "open", scope=RUN),
     CommandSpec("thing.why", "question_mark", "Why?", "Explain the selected item.", "why", scope=RUN),
     CommandSpec("thing.copy", "y", "Copy", "Copy the name or hash of the selected item.", "copy", scope=RUN),
-    CommandSpec("thing.follow", "", "Follow the payment", "Watch the selected transaction, or your latest, from its signature to a final block.", "app.page('timeline.follow:follow_selected')", scope=RUN),
-    CommandSpec("thing.undo", "", "Undo this payment", "Continue in a new future in which the selected payment, or your latest, was never signed.", "app.page('timeline.undo:undo_selected')", scope=RUN),
+    CommandSpec("thing.follow", "", "Follow the payment", "Watch the selected transaction, or your latest one, from signing to finality.", "app.page('timeline.follow:follow_selected')", scope=RUN),
+    CommandSpec("thing.undo", "", "Undo this payment", "Continue in a new future in which the selected payment, or your latest one, was never signed.", "app.page('timeline.undo:undo_selected')", scope=RUN),
     # The program
     CommandSpec("app.menu", "M,m,f10", "Menu", "List the actions that are available now. A right click does the same.", "menu"),
     CommandSpec("app.palette", "ctrl+p", "Commands", "List and search all commands.", "command_palette"),
@@ -115,7 +115,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("network.layout", "g", "Map, graph, ring", "Show the nodes on a map, as a graph or as a ring.", "layout", scope="network"),
     # The chain screen
     CommandSpec("chain.mining", "w", "Watch mining", "Watch the miners race for the next block, or see whose turn it is.", "app.page('views.explorer.mining:MiningPage')", scope="chain"),
-    CommandSpec("chain.tamper", "t", "Tamper", "Change a stored block and see other nodes refuse it.", "tamper", scope="chain"),
+    CommandSpec("chain.tamper", "t", "Tamper", "Change a stored block and watch other nodes reject it.", "tamper", scope="chain"),
     # Tampering
     CommandSpec("tamper.edit", "e", "Edit the field", "Change what this node has stored.", "edit", scope="tamper"),
     CommandSpec("tamper.drop", "x", "Drop", "Remove the selected transaction from the block.", "drop", scope="tamper"),
@@ -128,7 +128,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     # The page of a block, transaction or address
     CommandSpec("page.next", "right_square_bracket", "Next block", "Go to the block after this one.", "turn(1)", scope="page", back_key="left_square_bracket"),
     CommandSpec("page.proof", "p", "Proof", "Prove a transaction or a balance, step by step.", "proof", scope="page"),
-    CommandSpec("page.tamper", "t", "Tamper", "Change this block, and see other nodes reject it.", "tamper", scope="page"),
+    CommandSpec("page.tamper", "t", "Tamper", "Change this block, and watch other nodes reject it.", "tamper", scope="page"),
     CommandSpec("page.debug", "d", "Debug", "Step through the code that the transaction ran.", "debug", scope="page"),
     # A proof
     CommandSpec("proof.export", "ctrl+e,x", "Write the proof", "Write the proof to a file that anyone can verify.", "export", scope="proof"),
@@ -176,10 +176,10 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("consensus.change", "e", "Change", "Change the selected member's role, if the protocol allows it.", "change", scope="consensus"),
     CommandSpec("consensus.next", "right_square_bracket", "Next view", "See the protocol from the next node's point of view.", "turn(1)", scope="consensus", back_key="left_square_bracket"),
     # Permissions
-    CommandSpec("access.grant", "g", "Grant", "Grant the selected right to this node.", "change(True)", scope="access"),
-    CommandSpec("access.revoke", "r", "Revoke", "Revoke the selected right.", "change(False)", scope="access"),
+    CommandSpec("access.grant", "g", "Grant", "Grant the selected permission to this node.", "change(True)", scope="access"),
+    CommandSpec("access.revoke", "r", "Revoke", "Revoke the selected permission.", "change(False)", scope="access"),
     CommandSpec("access.share", "D,x", "Share", "Share a message with selected members only.", "share", scope="access"),
-    CommandSpec("access.own", "w", "Allow me", "Allow your own accounts to send.", "own", scope="access"),
+    CommandSpec("access.own", "w", "Allow me", "Allow your accounts to send transactions.", "own", scope="access"),
     CommandSpec("access.public", "u", "Public", "See the public chain and its anchors.", "list('public')", scope="access"),
     CommandSpec("access.export", "ctrl+e,e", "Export", "Write the selected anchor's proof to a file.", "export", scope="access"),
     # The page of a node

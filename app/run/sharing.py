@@ -153,7 +153,7 @@ def describe_failure(simulation: Simulation) -> str:
         line = write_line(simulation, simulation.now_us)
     except InvalidInput:
         advice = "" if file_name else ": report it with its save"
-        return f"{what}. The run has too many commands for a line that reproduces it{advice}."
+        return f"{what}. The run has too many commands for a line that reproduces the error{advice}."
     if file_name:
         return f"{what}. To see that moment, run: {name_command('play', line, '--protocol', f'./{file_name}')}"
     return f"{what}. For a bug report, this line reproduces it: {line}"

@@ -229,6 +229,6 @@ class Clock:
         self._reported_failure = failure
         advice = "The clock is paused just before the error, and your run is intact."
         purpose = "" if describe_file_error(failure.error) else ", for a bug report"
-        offer = f"Press {describe_way(self._app, 'run.share')} to copy a line that reproduces it{purpose}."
+        offer = f"Press {describe_way(self._app, 'run.share')} to copy a line that reproduces the error{purpose}."
         message = f"{to_sentence(failure.describe())} {advice} {offer}"
         self._app.show_notice(message, "error", lasts_s=FAILURE_NOTICE_S)

@@ -53,7 +53,7 @@ NO_MINING: Final = "Under this protocol, a node can't choose when it makes a blo
 IN_OTHER_VIEW: Final = 0.85
 """The weight in a search of a command that leads to another view."""
 ON_OTHER_PAGE: Final = 0.8
-TOUR: Final = "Start a new network, make a payment, see it undone, and try another protocol."
+TOUR: Final = "Start a new network, make a payment, watch it get reversed, and try another protocol."
 Entries = dict[str, MenuEntry]
 """By the id of the command."""
 

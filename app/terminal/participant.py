@@ -103,7 +103,7 @@ class Connection:
             self._socket.send(msgspec.json.encode(command))
         except ConnectionClosed:
             raise CommandRefused(
-                "session/server", "The class server isn't responding. Try again when it is back online."
+                "session/server", "The class server isn't responding. Try again when the server is back online."
             ) from None
 
 
@@ -209,6 +209,8 @@ class Joined(Audience):
     def submit(self, command: Command) -> bool:
         """Send a command to the server."""
         if get_node(command) not in (-1, self.own_node):
-            self.show_notice(f"You run only {name_node(self.world, self.own_node)}. Select it on the map.", "warning")
+            self.show_notice(
+                f"You run only {name_node(self.world, self.own_node)}. Select that node on the map.", "warning"
+            )
             return False
         return super(Audience, self).submit(command)

@@ -309,7 +309,7 @@ def _describe_loss(world: World, undone: set[BlockRecord], at_us: TimeUs) -> str
     which, pronoun = ("other one is", "it") if len(tips) == 1 else ("others are", "they")
     return (
         f"All nodes follow one chain again. The {which} lost: {plural(len(undone), 'block is', 'blocks are')} undone, "
-        f"the {coins} coins earned there are {gone}, and payments that only {pronoun} had are pending again."
+        f"the {coins} coins earned there are {gone}, and payments that only {pronoun} included are pending again."
     )
 
 

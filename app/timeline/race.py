@@ -197,7 +197,7 @@ class Race:
         followed = format_span(self.runs[0].ahead.now_us - min(course.sent_us for course in sent))
         limit = f" The forecast ends after {followed}." if unfinished else ""
         if any(run.is_cut_short for run in self.runs):
-            limit = f" The forecast ends after {followed}, before the fault does."
+            limit = f" The forecast ends after {followed}, while the fault is still active."
         if has_undone or len(finished) < len(courses) or _is_sooner_unclear(*finished):
             first, second = (
                 _describe_outcome(course, what, is_contrasted=has_undone)

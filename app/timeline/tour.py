@@ -191,7 +191,9 @@ class _Reader:
             return scene
         if balance.spendable + balance.incoming >= needed:
             return Scene(Step.AWAIT_COINS, "The faucet has sent you coins. They will arrive with the next block.")
-        return Scene(Step.COINS, "You need coins to pay. In this network, a faucet gives them away.", "Get coins")
+        return Scene(
+            Step.COINS, "You need coins to make a payment. In this network, a faucet gives coins away.", "Get coins"
+        )
 
     def _offer_cut(self) -> Scene:
         if (cut := self._find_cut(self.at_us)) is not None:
@@ -233,8 +235,8 @@ class _Reader:
         lead = get_canonical(self.world, self.at_us).height - own.height
         paid = f"On your side, the payment is in block #{view.height}."
         if lead < SAFE_LEAD or self.at_us < view.block.published_us + PAID_US:
-            return Scene(Step.AWAIT_LEAD, f"{paid} But the others are mining too.", payment=view.id)
-        text = f"{paid} But the others' chain is {plural(lead, 'block')} longer."
+            return Scene(Step.AWAIT_LEAD, f"{paid} But the other side is mining too.", payment=view.id)
+        text = f"{paid} But the other side's chain is {plural(lead, 'block')} longer."
         return Scene(Step.HEAL, text, "Heal the network", view.id)
 
     def _offer_race(self, text: str, payment: Hash | None) -> Scene:

@@ -82,7 +82,7 @@ def _describe_producers(world: World, fault: ActiveFault, at_us: TimeUs) -> Atta
     lost = sum(not is_ancestor(world, block, world.get_canonical(at_us)) for block in real)
     text = "The buyer of the old keys signs a second history, in which the sellers never left."
     if 2 * lost <= len(real):
-        return AttackStatus(f"{text} It is shorter, so no node accepts it.")
+        return AttackStatus(f"{text} That history is shorter, so no node accepts it.")
     text += (
         f" That history is longer, and too few validators remained to finalise a block, so {lost} blocks are undone."
     )

@@ -52,7 +52,8 @@ def _describe_repeated_accounts(scenario: Scenario) -> list[str]:
     for account in scenario.account:
         balances.setdefault(account.address.lower(), []).append(account.coins)
     return [
-        f"[[account]] lists {address} {len(coins)} times. Only its last balance, {plural(coins[-1], 'coin')}, is used."
+        f"[[account]] lists {address} {len(coins)} times. Only the last balance listed, "
+        f"{plural(coins[-1], 'coin')}, is used."
         for address, coins in balances.items()
         if len(coins) > 1
     ]

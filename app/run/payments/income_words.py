@@ -27,8 +27,8 @@ _NOTES: Final[dict[Source, str]] = {
 _MEANINGS: Final[dict[Source, str]] = {
     "genesis": "The account held these coins when the network began.",
     "block reward": "",  # its rule says it
-    "uncle reward": "A block that lost a fork still earns part of the subsidy if a later block names it as an uncle.",
-    "reward": "The protocol pays this on top of the subsidy.",
+    "uncle reward": "A block on a losing branch still earns part of the subsidy if a later block names it as an uncle.",
+    "reward": "The protocol pays this reward on top of the subsidy.",
     "withdrawal": "Stake is returned to its owner some time after it is withdrawn.",
     "set balance": "A test changed the balance directly, without a transaction.",
 }
@@ -98,7 +98,7 @@ def describe_outcome(income: Income) -> str:
     times = [format_clock(turn.time_us) for turn in known.list_turns(block)]
     stays = " and ".join(f"from {joined} to {left}" for joined, left in zip(times[::2], times[1::2], strict=True))
     past = f"was on {chain} {stays}, when a rival branch replaced it" if stays else f"has never been on {chain}"
-    fork = "It has lost the fork." if income.state == "lost" else "The fork isn't resolved yet."
+    fork = "The block is on the losing branch." if income.state == "lost" else "The fork isn't resolved yet."
     earner = income.credits[-1].earner
     if earner is None:
         return f"{name} {past}. {fork} Only blocks on the chain earn a reward."

@@ -115,7 +115,7 @@ def find_warnings(
         *(flow.receiver for flow in effects.flows if flow.receiver is not None),
         *(permission.spender for permission in granted),
     ]
-    warnings = [SigningWarning("failure", f"{effects.failure} It would still cost the fee.")] if effects.failure else []
+    warnings = [SigningWarning("failure", f"{effects.failure} You would still pay the fee.")] if effects.failure else []
     dead_ends = _describe_dead_ends(payees, effects, holders, "coins" if action.get_payments() else "tokens")
     warnings += [SigningWarning("loss", text) for text in dead_ends.values()]
     warnings += _iter_lookalikes([party for party in dict.fromkeys(parties) if party not in own], known, own, holders)

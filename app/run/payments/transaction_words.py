@@ -325,7 +325,7 @@ def _describe_course(reason: reasons.UsualCourse, world: World) -> str:
     match reason:
         case reasons.NextBlock(rank, waiting):
             if waiting == 1:
-                return "It is the only one waiting, and fits into the next block."
+                return "It is the only pending transaction, and fits into the next block."
             return f"It is number {rank} of {waiting} in the queue, and fits into the next block."
         case reasons.NotReceived(node):
             return f"{_name(world, node)} has not received it yet."

@@ -291,14 +291,14 @@ BitShares rules it is shuffled after each round.
 
 final: consensus/finality
 A convention, not a guarantee: 70 % of the producers have built on it, but a producer that switches branches counts on
-both. After a partition heals, it can still be undone.
+both. After a partition heals, the block can still be undone.
 
 not final: consensus/finality
 Final by depth once 70 % of the producers have built on it.
 
 slot: dpos/slot
-Time is divided into slots. In each round, every producer has one or more consecutive slots. If it is offline, they
-stay empty.
+Time is divided into slots. In each round, every producer has one or more consecutive slots. If a producer is offline,
+its slots stay empty.
 
 missed: dpos/slot
 Slots without a block since genesis.
@@ -321,19 +321,19 @@ EOS: Final = replace(
     final=("irreversible", "irreversible"),
     texts=f"""{BITSHARES.texts}
 final: consensus/finality
-More than two thirds of the producers have seen it proposed as irreversible. No other branch can become irreversible
-while fewer than a third of them lie.
+More than two thirds of the producers have seen this block proposed as irreversible. No other branch can become
+irreversible while fewer than a third of them lie.
 
 not final: consensus/finality
 Not irreversible yet: two thirds of the producers must confirm it, and then two thirds must build on that.
 
 irreversible: consensus/finality
 Each block states how many earlier blocks its producer confirms. A block confirmed by more than two thirds of the
-producers is proposed as irreversible. Once more than two thirds have seen that proposal, it is irreversible.
+producers is proposed as irreversible. Once more than two thirds have seen that proposal, the block is irreversible.
 
 proposed: dpos/double-confirm
 More than two thirds of the producers have confirmed this block. It becomes irreversible once the same number have built
-on that. No producer confirms two blocks at the same height.
+on that proposal. No producer confirms two blocks at the same height.
 """,
 )
 PRESENTATION: Final = replace(EOS, choose=lambda rules: EOS if rules.is_eos else BITSHARES)

@@ -127,7 +127,7 @@ def find_events(world: World, record: BlockRecord) -> Iterator[MemberEvent]:
     if presentation.unpunished and _has_twin(world, parent, record):
         text = f"{name_maker(world, record)} signed two blocks for one turn"
         why = (
-            "It signed two headers for one turn. Press enter to open the second. "
+            "The node signed two headers for one turn. Press enter to open the second one. "
             f"The fork choice keeps one, and {presentation.unpunished}"
         )
         yield MemberEvent(record.published_us, "signed twice", text, node=record.origin, block=record.hash, why=why)

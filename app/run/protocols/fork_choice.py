@@ -28,7 +28,7 @@ def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
     )
     if not world.network.links.is_online(node, at_us):
         text = (
-            "It is switched off and receives nothing, so it stays on its last known head. "
+            "This node is switched off and receives nothing, so it stays on its last known head. "
             "Start the node so that it can catch up."
         )
         return Explanation(f"{name} is offline", "node/online", numbers, text)

@@ -85,16 +85,16 @@ final: consensus/finality
 A convention, not a guarantee: a subtree with more work, stale blocks included, would still undo it.
 
 not final: consensus/finality
-Final by depth once enough blocks have been built on it. Each new block makes it harder to undo.
+Final by depth once enough blocks have been built on it. Each new block makes this one harder to undo.
 
 step: ghost/difficulty
-The difficulty is derived from the parent's and the time since then. It rises by 1/2048 if the block arrives quickly,
-and falls by the same amount for each further time step. If the parent has uncles, it rises by one more step, so that
-stale blocks do not make mining easier.
+The difficulty is derived from the parent's and the time since then. Difficulty rises by 1/2048 if the block arrives
+quickly, and falls by the same amount for each further time step. If the parent has uncles, difficulty rises by one more
+step, so that stale blocks do not make mining easier.
 
 uncles: ghost/uncle-generation
-A block may name two stale blocks as uncles. Each must be 1 to 6 generations older, and the child of an ancestor. An
-uncle's miner gets (8 − k)/8 of the subsidy after k generations. The miner that names it gets 1/32.
+A block may name two stale blocks as uncles. Each uncle must be 1 to 6 generations older, and the child of an ancestor.
+An uncle's miner gets (8 − k)/8 of the subsidy after k generations. The miner that names the uncle gets 1/32.
 
 total work: consensus/fork-choice
 The work of the branch. When a node chooses its head, stale blocks count too: they secure the branch they build on.

@@ -25,7 +25,7 @@ NOTHING: Final = GridCell("·", "muted")
 TEXTS: Final = """
 next block: proof-of-work/target
 Every hash has the same small chance of making a valid block. The search has no memory: however long it has taken, the
-expected wait stays the same. It is the expected number of hashes divided by the hash rate of all running miners.
+expected wait stays the same. This wait is the expected number of hashes divided by the hash rate of all running miners.
 
 difficulty: proof-of-work/bits
 How many hashes it takes on average to find a block. 1 TH is a million million hashes, and 1 PH a thousand times more.
@@ -38,7 +38,8 @@ stale: consensus/fork-choice
 Valid blocks that are not on this branch. Their miners get no block reward.
 
 members: proof-of-work/target
-A miner finds blocks in proportion to its share of the hash rate. Any difference is luck, which evens out over time.
+A miner finds blocks in proportion to its share of the hash rate. Any difference is due to luck, which evens out over
+time.
 """
 
 
@@ -52,9 +53,9 @@ def describe_cost(world: World, record: BlockRecord, head: BlockRecord) -> str:
     work = head.weight - (record.parent.weight if record.parent else 0)
     rate = compute_network_hash_rate(world, head.published_us)
     if not rate:
-        return f"To undo it, a rival chain needs more than {format_hashes(work)} of work."
+        return f"To undo this block, a rival chain needs more than {format_hashes(work)} of work."
     span = format_span(work * SECOND // rate)
-    return f"To undo it, a rival chain needs more work than all miners combined can do in {span}."
+    return f"To undo this block, a rival chain needs more work than all miners combined can do in {span}."
 
 
 def _get_running_rates(sides: Iterable[Side]) -> dict[int, int]:

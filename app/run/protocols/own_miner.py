@@ -53,7 +53,7 @@ def warn_of_split(world: World, node: int, at_us: TimeUs) -> str:
     apart = _sum_rates(world, (other for other in online if groups[other] != groups[node]), at_us)
     if node not in online or not apart:
         return ""
-    return "It is cut off from other miners, so new rewards may be lost."
+    return "This miner is cut off from other miners, so new rewards may be lost."
 
 
 def _sum_rates(world: World, nodes: Iterable[int], at_us: TimeUs) -> int:

@@ -29,7 +29,7 @@ from chain.units import Address, TimeUs
 
 TEXTS: Final = """
 head: consensus/fork-choice
-A node builds on the heaviest branch it knows. In a tie, it keeps the branch that it saw first.
+A node builds on the heaviest branch it knows. In a tie, the node keeps the branch that it saw first.
 
 proposer:
 The protocol decides whose turn it is.
@@ -45,7 +45,8 @@ The block this node builds on, and the last one it considers final.
 """
 FILE_TEXTS: Final = """
 head: consensus/fork-choice
-The block that Rules.head chooses. Unless the protocol's file overrides it, the head is the tip of the heaviest branch.
+The block that Rules.head chooses. Unless the protocol's file says otherwise, the head is the tip of the heaviest
+branch.
 
 final:
 The protocol's file has declared it final. To test that promise, run chainroom check --chaos 100 --protocol FILE.

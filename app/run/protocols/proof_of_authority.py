@@ -310,7 +310,7 @@ Each block adds 2^128 − 1 to the score of its branch, less the steps left empt
 
 built on: consensus/finality
 A block is final once more than half of the signers (or two thirds, if the scenario says so) have signed it or a block
-above it. A signer that switches branches is counted on both, so a partition can undo it.
+above it. A signer that switches branches is counted on both, so a partition can undo the block.
 
 members: aura/primary
 With N signers, each gets every N-th step, regardless of what happens in the other steps.
@@ -340,7 +340,7 @@ The signer in turn may sign once the period is over, with difficulty 2. The othe
 sign with difficulty 1. So the chain continues if a signer is offline, and blocks signed in turn weigh more.
 
 signers: clique/signer
-Only an authorized signer may make a block. Signers vote to add or remove others in the blocks they sign.
+Only an authorized signer may make a block. Signers use their blocks to vote on adding or removing other signers.
 
 recents: clique/recently-signed
 Of floor(N/2) + 1 consecutive blocks, a signer may sign only one. So a minority soon runs out of signers.

@@ -391,8 +391,8 @@ Drawn from all validators by stake for each slot. Earlier proposers each add to 
 choose its contribution, but one can bias the draw by withholding its block, at the cost of the block's reward.
 
 final: consensus/finality
-Two thirds of the stake voted for it twice in a row. To undo it, a third of all stake must sign conflicting votes and
-be slashed. One exception: in a partition that outlasts the inactivity leak, both sides can finalize without
+Two thirds of the stake voted for it twice in a row. To undo the block, a third of all stake must sign conflicting votes
+and be slashed. One exception: in a partition that outlasts the inactivity leak, both sides can finalize without
 slashing.
 
 not final: consensus/finality
@@ -407,12 +407,12 @@ The committee of a slot votes for the head it sees and for the checkpoints to li
 later block includes them, they count towards finality.
 
 checkpoint: consensus/finality
-A checkpoint is the first block of an epoch. Votes from two thirds of the stake justify it. It is final when the next
-checkpoint is justified from it.
+A checkpoint is the first block of an epoch. Votes from two thirds of the stake justify it. A checkpoint is final when
+the next checkpoint is justified from it.
 
 participation: proof-of-stake/attestation
-The stake whose votes for the right target are in blocks of this branch. It takes two thirds to justify a checkpoint.
-With less, nothing becomes final, and after a few epochs the inactivity leak begins.
+The stake whose votes for the right target are in blocks of this branch. It takes two thirds of the stake to justify a
+checkpoint. With less, nothing becomes final, and after a few epochs the inactivity leak begins.
 
 leak: proof-of-stake/attestation
 If nothing has become final for too long, validators that do not vote lose stake, more with every epoch, until those who
@@ -423,12 +423,12 @@ Only a few validators may enter and leave per epoch, so that the set changes slo
 
 slashed: proof-of-stake/slashing
 A validator is slashed for proposing twice in a slot, voting twice for an epoch, or surrounding one of its own votes, as
-soon as a block includes both signatures. It pays a penalty at once, pays another in proportion to the stake slashed
-around that time, and is removed.
+soon as a block includes both signatures. The validator pays a penalty at once, pays another in proportion to the stake
+slashed around that time, and is removed.
 
 members: proof-of-stake/exit
-A validator's weight is its effective balance. It earns rewards by voting on time for the correct source, target and
-head, and pays a penalty for missing the source or the target. “voted” counts how many of the three it got right last
-epoch.
+A validator's weight is its effective balance. A validator earns rewards by voting on time for the correct source,
+target and head, and pays a penalty for missing the source or the target. “voted” counts how many of the three it got
+right last epoch.
 """,
 )

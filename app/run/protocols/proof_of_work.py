@@ -80,7 +80,7 @@ PRESENTATION = Presentation(
     draw=draw,
     texts=f"""{TEXTS}
 head: consensus/fork-choice
-A node builds on the known branch with the most work. In a tie, it keeps the branch that it saw first.
+A node builds on the known branch with the most work. In a tie, the node keeps the branch that it saw first.
 
 proposer: proof-of-work/target
 The first miner to find a valid nonce. Each miner finds blocks in proportion to its share of the hash rate, but the next
@@ -91,8 +91,8 @@ A miner who wants to change it must redo this block and every later one, faster 
 tenth of the computing power, the miner succeeds once in 1700 attempts after six blocks.
 
 not final: consensus/finality
-Final by depth once enough blocks have been built on it. Each new block makes it harder to undo. In Bitcoin, a block
-takes about ten minutes, so many shops ask for one block if the amount is small, and for six if it is large.
+Final by depth once enough blocks have been built on it. Each new block makes this one harder to undo. In Bitcoin, a
+block takes about ten minutes, so many shops ask for one block if the amount is small, and for six if it is large.
 
 target: proof-of-work/target
 Read as a number, a block's hash must not be above the target, so it begins with at least as many zeros. To save time,

@@ -200,7 +200,7 @@ PRESENTATION: Final = Presentation(
     wording=Wording(made="appended", confirming="replicating", final="committed", turn=("leader",), progress=("log",)),
     suits=(
         "one company",
-        "It suits one company, or several that trust each other. It tolerates crashes, but not dishonest members.",
+        "It suits one company, or several that trust each other. Raft tolerates crashes, but not dishonest members.",
     ),
     summary="survives crashes, trusts its members",
     final=("by majority", "final at once"),
@@ -226,7 +226,7 @@ The leader proposes every block, until a majority elects another one.
 
 final: consensus/finality
 A majority has stored it, or a later entry, in that entry's own term, so crashes cannot undo it. Raft does not tolerate
-Byzantine faults: one dishonest leader could undo it.
+Byzantine faults: one dishonest leader could undo the entry.
 
 not final: consensus/finality
 Not committed yet: a majority must first store it, or a later entry, in that entry's own term.
@@ -237,7 +237,7 @@ election timeout asks for votes in a new term; a majority makes it the leader.
 
 log: raft/term
 The chain is the log, and each block is an entry. An entry from the leader's own term is committed, and final, once a
-majority has stored it, as are all earlier entries. Until then, another leader may replace it.
+majority has stored it, as are all earlier entries. Until then, another leader may replace the entry.
 
 running: raft/leader
 A majority of the members must be running and able to reach each other. Raft tolerates crashes and partitions, but not

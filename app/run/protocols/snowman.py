@@ -171,7 +171,7 @@ head: consensus/fork-choice
 Starting at its last accepted block, a node follows the child that its polls favour, or else the one it saw first.
 
 proposer: snowman/proposer
-Each time window belongs to one validator, drawn by stake. If it does not propose, the next window's validator may.
+Each time window belongs to one validator, drawn by stake. If that validator proposes no block, the next one may do so.
 
 final: consensus/finality
 Nodes never revert an accepted block. As long as few validators are dishonest, it is improbable, but not impossible,
@@ -192,7 +192,7 @@ At regular intervals, a node asks K random peers, drawn by stake, which block th
 name the same block, the poll succeeds. After beta successful polls in a row, the node accepts the block for good.
 
 undecided: consensus/finality
-Blocks that a running node knows but has not accepted yet. Validators stop proposing if there are too many.
+Blocks that a running node knows but has not accepted yet. Validators stop proposing if there are too many such blocks.
 
 running: consensus/finality
 If more than 1 − alpha / K of the stake is offline, hardly any poll succeeds: the chain halts instead of forking. There

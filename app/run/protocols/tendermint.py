@@ -276,8 +276,8 @@ head: consensus/fork-choice
 A node builds on the last block it has seen decided. Proposals do not count.
 
 proposer: tendermint/proposer
-In every round, each validator's priority grows by its power. The one with the highest priority proposes, and the total
-power is then subtracted from its priority. So over time, each validator proposes in proportion to its power.
+In every round, each validator's priority grows by its power. The validator with the highest priority proposes, and the
+total power is then subtracted from its priority. So over time, each validator proposes in proportion to its power.
 
 final: consensus/finality
 More than two thirds of the voting power precommitted it. It cannot be undone while less than a third is Byzantine; if
@@ -287,8 +287,8 @@ not final: consensus/finality
 A proposal: it joins the chain only when more than two thirds of the voting power precommit it.
 
 height: tendermint/proposer
-Each height is decided in rounds. One validator proposes a block, all prevote, then all precommit. Precommits by more
-than two thirds of the power decide the block. If a round decides nothing, the next one has a different proposer.
+Each height is decided in rounds. One validator proposes a block; all validators prevote, then precommit. Precommits by
+more than two thirds of the power decide the block. If a round decides nothing, the next one has a different proposer.
 
 timeouts: tendermint/proposer
 How long a validator waits in this round for the proposal, for prevotes and for precommits. The timeouts grow with every
@@ -302,7 +302,7 @@ Precommits by more than two thirds of the power for a block decide it: it is fin
 enough, because two majorities might overlap only in dishonest validators who vote both ways.
 
 locked: tendermint/evidence
-A validator that precommits a block is locked on it. In later rounds it prevotes nothing else, unless two thirds have
+A validator that precommits a block is locked on it. In later rounds, it prevotes no other block, unless two thirds have
 prevoted another block since. So no two blocks are decided at one height, unless a third or more cheat.
 
 running: tendermint/proposer
@@ -310,8 +310,8 @@ If a third of the power is offline, there is no quorum. The chain halts instead 
 enough validators are back.
 
 evidence: tendermint/evidence
-Two votes by one validator for different blocks in the same round. The next block includes them, and the validator loses
-its seat.
+Two votes by one validator for different blocks in the same round. The next block includes both votes, and the validator
+loses its seat.
 
 members: tendermint/proposer
 The validator with the highest priority proposes next.

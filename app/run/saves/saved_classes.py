@@ -235,7 +235,7 @@ def open_class(
             check_is_free(saves, record)
             if not passes_landmark(present.document, record):
                 gone = f"The latest run of the class {record.title} is no longer saved"
-                saves.on_notice(f"{gone}, so it continues from the save “{present.entry.name}”.")
+                saves.on_notice(f"{gone}, so the class continues from the save “{present.entry.name}”.")
             session = continue_class(saves, record, present, on_progress)
             return seat_class(session, record, nodes if settings or is_named else 0)
         elif class_id:

@@ -512,7 +512,7 @@ class Dialog(Modal[Any]):
             event.stop()
             self.action_press(str(event.character))
         elif is_stray:
-            self.form.show_message("There is no field here. Press esc to go back, or enter twice to continue.")
+            self.form.show_message("There is no field here. Press esc to go back, or press enter twice to continue.")
             self.set_focus(None)  # an enter that ends this text is not an answer, but the next one is
         elif event.key == "enter" and self.focused is None:
             event.stop()

@@ -29,8 +29,9 @@ _TITLES = {
 """Titles for parts that have none and whose class name would be unclear."""
 ABOUT = {
     "NetworkMap": (
-        "Every dot is a node, a computer with a copy of the chain. Its shape and colour show which block is its "
-        "newest; ○ means it is switched off. A bright dot with a tail is a block travelling along a link, and a dim "
+        "Every dot is a node (a computer with a copy of the chain). Its shape and colour show which block is its "
+        "newest; ○ means the node is switched off. "
+        "A bright dot with a tail is a block travelling along a link, and a dim "
         "one is a payment. A ring marks a newly found block, and ✕ a cut link. To look up a term, close this help, "
         f"then press {name_key('app.glossary')}."
     ),
@@ -38,7 +39,7 @@ ABOUT = {
     "NodePanel": "This panel shows one node's head, hash rate, mempool, peers, rewards and latest events.",
     "LiveStrip": (
         "The chain grows to the right. A dot is a transaction, and ◆ marks one of yours. ★ marks a block that you have "
-        "mined. ✔ marks a final block, and ′ one that is not on the chain. Dashed boxes are still to come. Parallel "
+        "mined. ✔ marks a final block, and ′ one that is not on the chain. Dashed boxes are upcoming blocks. Parallel "
         "rows show a fork, and letters distinguish blocks at the same height."
     ),
     "TransportBar": (

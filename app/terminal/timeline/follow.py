@@ -202,7 +202,7 @@ class FollowPage(RunScreen):
         if self.has_invitation or session.bookmarks.slide is not None:  # the tour or the clicker leads on
             return ""
         if journey.dead_end and find_rival(journey.view) is not None:
-            return f"Press {_name_key('thing.open')} to follow that one."
+            return f"Press {_name_key('thing.open')} to follow that transaction."
         if journey.dead_end or journey.stage is Stage.FINAL:
             return f"Press {_name_key('go.back')} to go back."
         if self._offers_healing():

@@ -62,9 +62,9 @@ class OpenDialog(ChoiceDialog):
     app: WalletProgram
 
     def __init__(self, *, is_for_futures: bool = False) -> None:
-        comparing = "Compare this future with the open one."
+        comparing = "Compare this future with the current one."
         switching = "Switch between replaying and continuing the run."
-        presenting = "Open this recording paused and in presenter mode, to step through its captions."
+        presenting = "Open this recording in presenter mode, paused, so you can step through its captions."
         self._compare = FormButton("Compare", self._choose_comparison, "f3", compact=True, tooltip=comparing)
         self._other = FormButton("Replay", self._choose_other, "f4", compact=True, tooltip=switching)
         self._presenter = FormButton("Present", self._present, PRESENT_KEY, compact=True, tooltip=presenting)

@@ -78,7 +78,7 @@ class SlideShow:
         app = self._app
         session = app.run_shown
         if app.is_following:
-            text = "This terminal follows another program. Step through the captions there."
+            text = "This terminal follows another program. Step through the captions in that program."
         elif session.is_lesson and session.replay is None:
             text = f"This is a lesson. Press {describe_way(app, 'go.answer')} to carry out the current step."
         else:

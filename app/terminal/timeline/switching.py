@@ -35,7 +35,9 @@ TITLE: Final = "Replay under another consensus"
 SLICE_S: Final = 0.03
 """Time for the replay between two turns of the interface."""
 PAUSE_S: Final = 0.003
-WHY_UNLOCK: Final = "Fees are higher there, so one of your payments must be signed again with a higher fee cap."
+WHY_UNLOCK: Final = (
+    "Fees are higher in the new run, so one of your payments must be signed again with a higher fee cap."
+)
 
 
 class _Cancelled(ChainroomError):

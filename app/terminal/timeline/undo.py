@@ -52,7 +52,7 @@ async def undo_selected(app: WalletProgram) -> None:
     left = "the run with the payment" if gives_up_name else f"“{name_run(session)}”"
     if lines := list_left_behind(session, undoing, len(app.payments.get_scheduled()), holders):
         listed = "\n".join(f"• {line}" for line in lines)
-        lead = f"This goes back to before {payment}. The new future won't have these either:\n\n{listed}\n\n"
+        lead = f"This rewinds the run to before {payment}. The new future won't have these either:\n\n{listed}\n\n"
         lead += f"They remain in {left}, which you can return to."
         if not await app.push_screen_wait(Dialog(Form("Undo this payment?", lead, button="Undo"))):
             return

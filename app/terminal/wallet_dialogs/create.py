@@ -42,7 +42,8 @@ class CreateWallet(Dialog):
             super().__init__(self._show_words(self._kept, "english"))
             return
         lead = (
-            "A wallet holds the key to your coins. You back it up by writing down a list of words. Anyone with that "
+            "A wallet holds the key to your coins. You back up the key by writing down a list of words. "
+            "Anyone with that "
             "list can take the coins, and no one can replace a lost list. The coins are simulated, "
             "so 12 words are enough."
         )
@@ -127,7 +128,7 @@ class CreateWallet(Dialog):
             (write_account(account, self.app.ledger), "$accent"),
             "\n\nTo begin with, you get 100 simulated coins (CR). Only practice networks give coins away."
             if self._kept is None
-            else "\n\nIts coins and payments are still there.",
+            else "\n\nThe account keeps its coins and payments.",
         )
         button = "Get coins, go to my wallet" if self._kept is None else "Go to my wallet"
         return Form(

@@ -202,7 +202,8 @@ def delete_wallet(app: WalletProgram) -> None:
     content = ", which can't be read" if shown.problem else f" with {plural(len(shown.accounts), 'account')}"
     lead = (
         f"This deletes “{wallets.name}”{content}, and "
-        "its backup file. Only the recovery phrase (and passphrase) can restore its keys. Do you have it on paper?"
+        "its backup file. Only the recovery phrase (and passphrase) can restore its keys. "
+        "Have you written the phrase down?"
         f"\n\n{describe_unrestored(wallets.get_all())}"
     ).rstrip()
     field = Field("word", f"type {DELETE_WORD}")

@@ -43,7 +43,8 @@ def start_mining(app: WalletProgram) -> None:
     sentences = []
     if rate and app.submit(SetHashRate(node, rate)):
         sentences.append(
-            f"It would have taken too long to find a block, so its hash rate was raised to {format_hashes(rate)}/s."
+            "The miner would have taken too long to find a block, "
+            f"so its hash rate was raised to {format_hashes(rate)}/s."
         )
     if not app.run_shown.is_playing:
         sentences.append(f"Press {describe_way(app, 'run.pause')} to start the clock.")

@@ -121,7 +121,7 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> bool:
     if refusal is not None:
         app.show_notice(
             f"n{app.payments.node:02d} refused it. "
-            f"Select it in the history and press {name_key('thing.why')} to see why.",
+            f"Select the payment in the history and press {name_key('thing.why')} to see why.",
             "warning",
         )
     elif not app.payments.session.is_playing:

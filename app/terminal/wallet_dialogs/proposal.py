@@ -131,4 +131,7 @@ class ProposalDialog(Dialog):
         who = "One signature is" if missing == 1 else f"{missing} signatures are"
         if self._can_sign:
             return f"{who} missing. Press {self.SIGN_KEY} to sign with this wallet's keys."
-        return f"{who} missing. Copy (y) or save (w) it for the next signer, then paste (p) or read (f) the result."
+        return (
+            f"{who} missing. Copy (y) or save (w) the payment for the next signer, "
+            "then paste (p) or read (f) their copy."
+        )

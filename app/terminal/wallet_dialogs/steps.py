@@ -26,7 +26,7 @@ DEFAULT_LABEL: Final = "Main"
 MASK: Final = "•••••••"
 PASSPHRASE: Final = (
     "▲ A passphrase is an optional extra word that you make up. Without it, the other words can't open this wallet. "
-    "If you forget or mistype it, you will get a different, empty wallet without any warning."
+    "If you forget or mistype the passphrase, you will get a different, empty wallet without any warning."
 )
 
 

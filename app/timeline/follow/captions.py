@@ -66,7 +66,10 @@ class Captioner:
 
     def _describe_spreading(self) -> Caption:
         news = f"It left {self.node} {format_span(self.at_us - self.submission.submitted_us)} ago."
-        lesson = "It travels from peer to peer. Each node keeps it in its mempool, the list of waiting transactions."
+        lesson = (
+            "The payment travels from peer to peer. Each node keeps it in its mempool, "
+            "the list of waiting transactions."
+        )
         return Caption("Spreading", "pending", news, lesson, (self._count_reached(),))
 
     def _describe_waiting(self) -> Caption:
@@ -75,7 +78,7 @@ class Captioner:
             gauges = (reached, *gauges)
         lesson = f"Who makes the next block? {get_presentation(self.world).explained['proposer'][1]}"
         if get_interval_us(self.world) is None:
-            lesson = "In this run, blocks are only mined when you ask for one."
+            lesson = "In this run, a block is mined only when you ask for one."
         if (lost := self.view.lost_block) is not None:
             return self._describe_reorg(lost, gauges)
         news = " ".join(filter(None, (self._describe_replacing(), describe_why(self.view))))
@@ -109,7 +112,7 @@ class Captioner:
         if lost.height <= head.height:
             news += f" to {self._name(get_index(self.world).get_branch(head)[lost.height])}"
         title = "Undone by a reorg" if self.view.is_undone else "Its block lost"
-        lesson = "The winning chain doesn't include it, so it is back in the mempools."
+        lesson = "The winning chain doesn't include the payment, so it is back in the mempools."
         return Caption(title, "warning", f"{news}.", lesson, gauges)
 
     def _describe_dead_end(self) -> Caption:
@@ -166,7 +169,7 @@ class Captioner:
     def _describe_failure(self) -> Caption:
         news = f"It is in block #{self.view.height}. {describe_why(self.view)}"
         undone = "The failed call's changes were reverted" if self.view.has_failed else "No tokens have moved"
-        lesson = f"{undone}, but the nodes did the work."
+        lesson = f"{undone}, but the gas was still used."
         return Caption("Failed", "bad", news, lesson, (self._read_fee(),))
 
     def _describe_fork(self, block: BlockRecord) -> str:

@@ -8,7 +8,7 @@ from app.views.analytics.verdict import TONES
 from chain.analytics.allocation import Allocation, Backtest, Mix
 from chain.analytics.tokens import TokenRating
 
-TOO_EARLY = "There isn't enough price history yet. Try the scenario token-market."
+TOO_EARLY = "There isn't enough price history yet. Try the token-market scenario."
 
 
 def build_token_table(ratings: list[TokenRating]) -> Table[TokenRating]:
@@ -32,7 +32,7 @@ def build_token_table(ratings: list[TokenRating]) -> Table[TokenRating]:
         Column("price $", 9, "right"),
         Column("weakest part", 20, is_flexible=True),
     )
-    empty = "This run has no tokens. Try the scenario token-market."
+    empty = "This run has no tokens. Try the token-market scenario."
     return Table("Tokens", columns, ratings, build_row, empty=empty, explain=explain)
 
 
@@ -51,7 +51,7 @@ def build_frontier_table(allocation: Allocation | None) -> Table[Mix]:
     def explain(mix: Mix) -> Explanation:
         text = "No other mix achieved this mean return with less risk (the standard deviation of returns)."
         return Explanation(
-            "An efficient portfolio", numbers=_list_weights(mix), text=(f"{text} Both are in % per minute.")
+            "An efficient portfolio", numbers=_list_weights(mix), text=(f"{text} Return and risk are in % per minute.")
         )
 
     columns = (Column("risk", 5, "right"), Column("return", 6, "right"), Column("mix in %", 16, is_flexible=True))

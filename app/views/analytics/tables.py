@@ -105,7 +105,7 @@ def explain(readings: Readings, item: Item) -> Explanation | None:
     if weakest := describe_weakest(readings, grade):
         lead = "The grade is capped, because" if grade.is_capped else "Its weakest part:"
         sentences.append(f"{lead} {weakest}.")
-    sentences.append(f"Below are its points and how they have changed since block {readings.half}.")
+    sentences.append(f"The scores are below, with their changes since block {readings.half}.")
     numbers = [(part.name.replace("_", " "), str(part)) for part in grade.parts]
     numbers += [(name.replace("_", " "), f"not counted: {readings.now[name]}") for name in grade.unmeasured]
     return Explanation(item, numbers=tuple(numbers), text=" ".join(sentences).strip())
@@ -113,7 +113,11 @@ def explain(readings: Readings, item: Item) -> Explanation | None:
 
 def _describe_old_value(analysis: Analysis, name: str) -> str:
     before = analysis.before.get(name, "")
-    return "" if isinstance(before, str) else f"On the most recently abandoned branch, it was {format_value(before)}."
+    return (
+        ""
+        if isinstance(before, str)
+        else f"On the most recently abandoned branch, the value was {format_value(before)}."
+    )
 
 
 def list_block_choices(blocks: Iterable[BlockRecord]) -> list[Choice]:

@@ -68,7 +68,7 @@ def build_address_page(simulation: Simulation, holders: Holders, address: Addres
         kind = holder.kind
     elif contract:
         kind = "contract"
-    meaning = KIND_WORDS[kind] if kind else "Neither your address book nor the simulation has a name for it."
+    meaning = KIND_WORDS[kind] if kind else "Neither your address book nor the simulation has a name for this account."
     tables: list[Table[Any]] = list(build_contract_tables(world, holders, contract, at_us)) if contract else []
     tables.append(_build_history(views, holders, address, history))
     if blocks:
@@ -148,7 +148,7 @@ _NONCE: Final = Explanation(
     "The nonce of an account",
     "ledger/nonce",
     (),
-    "The number of this account's transactions in the chain. The next one must carry this number, "
+    "The number of this account's transactions in the chain. The next transaction must carry this number, "
     "so none can be executed twice "
     "or out of order.",
 )

@@ -345,7 +345,7 @@ def _explain_hash(world: World, record: BlockRecord) -> Explanation:
     if not work:
         text = (
             "The hash of the header identifies the block and commits to all earlier blocks, so any change results in "
-            "a different hash. The seal in the header, not leading zeros, proves who may propose the block."
+            "a different hash. The right to propose the block is proved by the header's seal, not by leading zeros."
         )
         return Explanation("The hash of the header", "ledger/parent", tuple(numbers), text)
     target = f"{presentation.get_target(rules, record.state):064x}"

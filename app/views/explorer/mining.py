@@ -213,7 +213,7 @@ _REASONS: Final[dict[Status, str]] = {
     "too high": (
         "This hash is above the target, so the miner tries the next nonce. The header belongs to a valid block "
         "without payments. The simulation decides at random when each miner wins, and only then adds the payments and "
-        "searches for the block's actual nonce. Nonces that would win earlier are left out here."
+        "searches for the block's actual nonce. Nonces that would have won earlier are not shown."
     ),
     "won": (
         "This is the block's own hash, and it meets the target. The simulation chose the winning moment at random, "

@@ -47,7 +47,9 @@ def _prove_transaction(world: World, digest: Hash, at_us: TimeUs) -> Proof | Not
     record = get_submitted(world, digest, at_us)
     block = get_including_block(world, record, at_us) if record is not None else None
     if record is None or block is None:
-        message = f"It is not in a canonical block at {format_clock(at_us)}, so there is nothing to prove yet."
+        message = (
+            f"The transaction is not in a canonical block at {format_clock(at_us)}, so there is nothing to prove yet."
+        )
         return NotThere(f"Transaction {shorten_hash(digest)}", message)
     transactions = block.block.transactions
     receipts = world.ledger.receipts(block.hash)

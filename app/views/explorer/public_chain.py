@@ -109,4 +109,6 @@ def _explain_header(record: BlockRecord, head: BlockRecord) -> Explanation:
         ("transactions root", header.transactions_root.hex()),
         ("blocks above it", str(head.height - record.height)),
     )
-    return Explanation(f"Public header #{record.height}", "", numbers, "It holds no anchor for the private chain.")
+    return Explanation(
+        f"Public header #{record.height}", "", numbers, "This block holds no anchor for the private chain."
+    )

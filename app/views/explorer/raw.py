@@ -32,9 +32,11 @@ class ByteRange(NamedTuple):
 _MEANINGS: Final = {
     "array": "MessagePack's marker for an array, with its number of fields.",
     "tag": "The kind of action.",
-    "chain_id": "The chain it is valid on. This prevents replays on other chains (EIP-155).",
+    "chain_id": "The chain this transaction is valid on. This prevents replays on other chains (EIP-155).",
     "authority": "The public key that must sign; the sender's address is a hash of it.",
-    "nonce": "In a transaction: how many the sender has sent before it. In a header: the value found by mining.",
+    "nonce": (
+        "In a transaction: the number of the sender's earlier transactions. In a header: the value found by mining."
+    ),
     "gas_limit": "The maximum amount of gas.",
     "max_fee_per_gas": "The maximum total price in units per gas, base fee and tip together (EIP-1559).",
     "max_tip_per_gas": "The maximum tip for the proposer in units per gas (EIP-1559).",
@@ -47,7 +49,8 @@ _MEANINGS: Final = {
     "access_list": "Accounts and storage slots that are paid for in advance (EIP-2930).",
     "authorizations": "Accounts that delegate to a contract's code, with their signatures (EIP-7702).",
     "v": (
-        "Identifies which of two possible keys was used to sign. Legacy transactions add the chain ID to it (EIP-155)."
+        "Identifies which of two possible keys was used to sign. "
+        "Legacy transactions add the chain ID to this value (EIP-155)."
     ),
     "r": "The first half of the signature: a point on the curve secp256k1.",
     "s": "The second half of the signature. The sender's address is derived from v, r and s.",
@@ -55,7 +58,7 @@ _MEANINGS: Final = {
     "contract": "The contract that is called.",
     "value": "The number of units sent with the call.",
     "data": "The function and arguments, encoded according to the contract's ABI.",
-    "code": "The program whose output becomes the contract.",
+    "code": "The program that returns the contract's code.",
     "validator": "The account of the validator.",
     "threshold": "The number of required signatures.",
     "not_before_us": "The virtual time before which the account cannot pay.",
@@ -63,8 +66,8 @@ _MEANINGS: Final = {
     "height": "The number of earlier blocks on this branch.",
     "time_us": "The proposer's timestamp, in microseconds of virtual time.",
     "proposer": "The account that receives the subsidy and tips.",
-    "state_root": "The Merkle root of all accounts after the block, which can prove any balance.",
-    "transactions_root": "The Merkle root of the transactions, which can prove that any of them is in the block.",
+    "state_root": "The Merkle root of all accounts after the block, used to prove any balance.",
+    "transactions_root": "The Merkle root of the transactions, used to prove that a transaction is in the block.",
     "receipts_root": "The Merkle root of the transactions' receipts.",
     "gas_used": "The gas used by the block's transactions.",
     "base_fee_per_gas": "The burned base fee, in units per gas.",

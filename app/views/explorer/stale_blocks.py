@@ -74,6 +74,6 @@ def build_stale_blocks(simulation: Simulation, _holders: Holders, at_us: TimeUs)
     )
     meaning = (
         "If two nodes propose blocks at nearly the same time or in separate partitions, one block stays and the other "
-        "goes stale. Its transactions return to the mempools."
+        "goes stale. A stale block's transactions return to the mempools."
     )
     return Listing(f"□ {plural(lost, 'block')}{undecided}", meaning, fields, table)

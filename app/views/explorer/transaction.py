@@ -292,7 +292,7 @@ def _explain_fee(signed: SignedTransaction, receipt: Receipt | None, ledger: Led
     )
     if receipt is None:
         highest = format_coins(transaction.gas_limit * transaction.max_fee_per_gas, ledger)
-        text = f"At most {highest}: the whole gas limit at the fee cap. The actual fee depends on the block."
+        text = f"The maximum is {highest}: the gas limit times the fee cap. The actual fee depends on the block."
         return Explanation("The maximum fee", "ledger/fee-cap", limits, text)
     price = format_price(receipt.base_fee_per_gas + receipt.tip_per_gas, ledger)
     is_code = isinstance(transaction.action, Create | Call)

@@ -32,9 +32,11 @@ DECADES: Final = 4
 """The scale ends at 0.01 %."""
 TITLE: Final = "When was it safe?"
 ASSUMPTIONS: Final = (
-    "The theory assumes that the attacker has mined in secret since the payment, keeps this share, and never gives "
+    "The theory assumes that the attacker has mined in secret since the payment, "
+    "keeps this hash rate share, and never gives "
     "up. It ignores stale blocks and broken connections, which help attackers. Press ← or → to change the share, and "
-    f"{name_key('run.ahead')} to see how often the payment is lost in simulated futures. These include an attacker "
+    f"{name_key('run.ahead')} to see how often the payment is lost in simulated futures. "
+    "The futures include an attacker "
     "only if this run has one."
 )
 USUAL_PERCENT: Final = 10

@@ -55,7 +55,7 @@ def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
             continue
         if attack.censors:
             bars = _build_payment_bars(world, attack, moment_us)
-            scope = f"The bars cover the latest {RECENT_BLOCKS} blocks at most."
+            scope = f"The bars cover up to {RECENT_BLOCKS} of the latest blocks."
         else:
             bars = _build_reward_bars(world, attack.since_us, moment_us)
             scope = (
@@ -275,7 +275,8 @@ EXPERIMENTS: Final = (
         page="",
         unit="seconds until a payment is final",
         why=(
-            "The scenario runs from the beginning under each protocol, with the same seed. Your faults begin and end "
+            "The scenario runs from the beginning under each protocol, with the same seed. "
+            "The faults you added begin and end "
             "at the same times as in this run."
         ),
     ),

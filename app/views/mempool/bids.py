@@ -118,7 +118,9 @@ def _describe(bids: Bids, ledger: LedgerParameters) -> str:
     if bids.taken == bids.ready:
         return "The next block has room for every payment that is ready, whatever its tip."
     lowest = min(range(bids.taken), key=lambda position: get_tip(bids.ranked[position], bids.base_fee))
-    return f"Only {bids.taken} of {len(bids.ranked)} fit. The lowest tip that makes the block is {write_tip(lowest)}."
+    return (
+        f"Only {bids.taken} of {len(bids.ranked)} fit. The lowest tip that gets into the block is {write_tip(lowest)}."
+    )
 
 
 def build_queue(bids: Bids, holders: Holders, rows: int, cursor: int, middle: int) -> tuple[QueueFigure, list[int]]:

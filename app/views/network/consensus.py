@@ -91,7 +91,7 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
     elif agent is not None:
         yield NodeChange(
             "Make dishonest",
-            f"From now on, {name} breaks the protocol.",
+            f"From now on, {name} will violate the protocol.",
             build_command=lambda way: c.TurnByzantine(node, way),
             choices=tuple(behaviour for behaviour in BEHAVIOURS if not get_refusal(rules, behaviour)),
         )

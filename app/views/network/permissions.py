@@ -32,7 +32,7 @@ RIGHTS: Final = (Right.JOIN, Right.READ, Right.SEND, Right.PROPOSE)
 MAX_NAMED: Final = 8
 DECIDING: Final = "Permissions are set by you and by the scenario's events. Members don't vote on them."
 KINDS: Final = {
-    "public": "Anyone can join, read and send. The protocol alone decides who proposes.",
+    "public": "Anyone can join, read and send. The protocol alone decides who proposes blocks.",
     "private": "Only listed members have access.",
     "hybrid": "A private network whose blocks are anchored in a public chain, where anyone can verify them.",
 }

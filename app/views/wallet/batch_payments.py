@@ -208,7 +208,7 @@ def _warn_of_commas(rows: list[WrittenRow], layout: _Layout) -> list[str]:
     first, *others = cut
     number = clean(layout.find_cut_amount(first), 40)
     amount = layout.pick(first)[1]
-    text = f"Line {first.line} pays {amount}, not {number}. If that is one number, write it like 1000 or 2.5."
+    text = f"Line {first.line} pays {amount}, not {number}. If you meant one number, use the format 1000 or 2.5."
     if others:
         text += f" Also check {'lines' if others[1:] else 'line'} {', '.join(str(row.line) for row in others)}."
     return [text]

@@ -274,7 +274,7 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
     before, after = (_TO_SELLERS, {}) if is_sale else ({}, to_others)
     text = f"{before.get(payment.state, '')} {_EXPLAIN[payment.state]} {after.get(payment.state, '')}"
     if view.state == "final" and view.block is not view.in_network.block:
-        text = "Don't rely on it yet: block {view.height} is {promise.final} only on your side."
+        text = "Don't rely on the payment yet: block {view.height} is {promise.final} only on your side."
     if view.block is not None:
         text = f"{text.rstrip()} {describe_difference(view, is_yours=True)}"
     rule = "" if view.trouble is None else view.trouble.rule
@@ -303,12 +303,12 @@ _EXPLAIN: Final[dict[State, str]] = {
     "final": "Block {view.height} includes it, and is {promise.final}: {view.confirmations} confirmations, including "
     "the block itself. {promise.keeps}",
     "confirmed": "Block {view.height} includes it: {progress}. {outlook}",
-    "failed": "Block {view.height} includes it. {why} The nodes did the work all the same.",
+    "failed": "Block {view.height} includes it. {why} The nodes still did the computation.",
     "pending": (
         "{view.nodes_reached} of {nodes} nodes have received it and checked its signature, nonce, balance and fee. "
         "{why}"
     ),
-    "queued": "The node has it, but it can't go into the next block. {why}",
+    "queued": "The node has the payment, but it can't go into the next block. {why}",
     "replaced": "{why} A nonce can be used only once, so neither the amount nor the fee was paid.",
     "expired": "{why} No coins moved. Try again with a higher fee.",
     "refused": "The node refused it, so it never reached the network and nothing was paid. {why}",

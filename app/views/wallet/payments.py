@@ -189,7 +189,7 @@ class Payments:
         if account.is_ethereum and self.world.setup.rules_version < 3:
             return "This run's rules don't support Ethereum accounts. Start a new run."
         if self.session.replay is not None:
-            return f"This is a replay. Press esc, then {name_key('run.branch')}, to branch here and try it."
+            return f"This is a replay. Press esc, then {name_key('run.branch')}, to branch here and try again."
         return "" if self.session.is_live else PAST
 
     def find_obstacle(self, account: WalletAccount) -> str:

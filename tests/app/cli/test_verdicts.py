@@ -187,7 +187,7 @@ def test_a_repeated_account_and_a_disconnected_node_get_notes(chainroom: Chainro
     for command in (("scenario", "check", "odd.toml"), ("run", "odd.toml", "--until", "1s")):
         result = chainroom(*command)
         assert result.exit_code == 0
-        assert "2 times. Only its last balance, 5 coins, is used." in result.stderr
+        assert "2 times. Only the last balance listed, 5 coins, is used." in result.stderr
         assert "no path leads from n01 to n00. Nodes are numbered from 0." in result.stderr
 
 

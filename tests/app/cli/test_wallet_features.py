@@ -215,7 +215,7 @@ def test_a_script_sees_its_list_only_on_standard_error(
         f"sent 12.000000001 CR to {TO}, {restored}",
         "transaction ID, known to 1 of 4 nodes",
         "not yet in a block on the best chain",
-        "It is the only one waiting, and fits into the next block.",
+        "It is the only pending transaction, and fits into the next block.",
         "addressed to Main",
     ]
     assert "memo “10 pizzas”" in result.stderr

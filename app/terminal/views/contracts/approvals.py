@@ -35,7 +35,7 @@ async def show_approvals(app: WalletProgram) -> None:
         )
         for index, (approval, permission) in enumerate(approvals)
     ]
-    lead = "They can take these tokens at any time, without asking you."
+    lead = "These spenders can take the tokens at any time, without asking you."
     chosen = await app.push_screen_wait(ChoiceDialog("Approvals · enter revokes one", choices, lead=lead))
     if chosen is None:
         return

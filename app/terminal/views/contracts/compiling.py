@@ -101,5 +101,5 @@ async def _choose(app: Program, build: SolidityBuild, name: str) -> Artifact:
     ]
     chosen = await app.push_screen_wait(ChoiceDialog(f"Which of the {len(choices)} contracts?", choices, name))
     if chosen is None:
-        raise fail("This compiles, but no contract was selected.")
+        raise fail("The source compiles, but no contract was selected.")
     return offered[chosen]

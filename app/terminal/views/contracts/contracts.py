@@ -116,7 +116,7 @@ class ContractsView(Panels, View):
                 present.DEPLOYED_COLUMNS,
                 id="contracts-deployed",
                 classes="panel",
-                empty="None yet. Deploy one from the library.",
+                empty="None yet. Deploy a contract from the library.",
             )
             yield VirtualTable(LIBRARY_COLUMNS, id="contracts-library", classes=f"panel {LASTING}")
         with Vertical(id="contracts-right"):

@@ -65,12 +65,12 @@ from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
 
 NO_ACCOUNT = (
     "A call needs an account to sign and pay for it. "
-    f"Add one under “from”, or leave the form and press {name_keys('go.wallet', 'wallet.faucet')}."
+    f"Add an account under “from”, or leave the form and press {name_keys('go.wallet', 'wallet.faucet')}."
 )
 TRY_LATER = (
     "What to do: change your input. This call depends on the time, so you can also try a different time under “when”."
 )
-ONLY_TRY = "Not sent: only Try can run at a later time. Clear “when” to send the call now."
+ONLY_TRY = "Not sent: only “Try” can run a call at a later time. Clear “when” to send the call now."
 MAX_EVENTS: int = 8
 """Maximum number of events to list for a dry run."""
 MAX_PRINTED: int = 100

@@ -189,7 +189,7 @@ class ContractEditor(Modal[NewContract]):
             return
         if self._area.text != source:
             self._show_message(
-                "The source compiled, but you have edited it since. Compile again to add it to the library."
+                "The source compiled, but you have edited it since. Compile again to add the contract to the library."
             )
             return
         self._kept = source

@@ -197,7 +197,8 @@ class EntityPage(PageScreen):
         page = TamperPage(Hash(key), payment=payment) if isinstance(key, bytes) else None
         self._push(
             page,
-            f"This isn't in a block yet. Wait until it is, or choose a block, then press {name_key('page.tamper')}.",
+            "This isn't in a block yet. Wait until it is included, or choose a block, "
+            f"then press {name_key('page.tamper')}.",
         )
 
     def action_debug(self) -> None:

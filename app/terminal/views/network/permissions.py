@@ -185,7 +185,7 @@ class AccessPage(Panels, RunScreen):
         session = self.app.run_shown
         anchors = self._table("anchors")
         if not anchors.count:
-            self.app.show_notice("There is no anchor yet. Let the run continue until one is sent.", "warning")
+            self.app.show_notice("There is no anchor yet. Let the run continue until an anchor is sent.", "warning")
             return
         anchor = anchors.model.items[anchors.cursor]
         checked = verify(session.simulation.world, anchor, session.cursor_us)

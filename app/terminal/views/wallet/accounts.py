@@ -83,7 +83,7 @@ def rename_account(app: WalletProgram) -> None:
 def hide_account(app: WalletProgram) -> None:
     account = need_wallet(app)
     app.wallets.hide_account(account, is_hidden=True)
-    app.show_notice(f"{clean(account.label, 40)} is hidden. You can show it again from the menu (e).")
+    app.show_notice(f"{clean(account.label, 40)} is hidden. You can unhide the account from the menu (e).")
 
 
 async def unhide_account(app: WalletProgram) -> None:

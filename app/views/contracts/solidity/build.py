@@ -86,7 +86,7 @@ async def compile_solidity(
         raise fail("This compiles, but there is no contract to deploy. Interfaces and abstract contracts have no code.")
     if "optimizer" in settings:
         cause = "the stack was too deep" if "viaIR" in settings else "the code was too large"
-        notes.append(f"Optimized, because {cause}. The debugger can't name its local variables.")
+        notes.append(f"Optimized, because {cause}. The debugger can't show local variable names.")
     return build._replace(notes=tuple(notes), warnings=read_warnings(answer, sources))
 
 
@@ -96,7 +96,7 @@ def _list_substitutes(sources: SourceSet, overruled: Sequence[Pragma], compiler:
         asking = "the pragma" if overruled[0].file == sources.main else overruled[0].file
         notes.append(f"Compiled with {compiler}, although {asking} asks for {overruled[0].versions}.")
     if sources.package is OPENZEPPELIN_4:
-        notes.append(f"The imports are those of OpenZeppelin 4, so {OPENZEPPELIN_4.version} was used.")
+        notes.append(f"The imports match OpenZeppelin 4, so {OPENZEPPELIN_4.version} was used.")
     return notes
 
 

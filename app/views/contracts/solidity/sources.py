@@ -236,7 +236,7 @@ class SourceSet:
 
     def _explain_missing(self, file: Path, path: str) -> str:
         if path.startswith("forge-std/"):
-            return "tests and scripts run in Foundry. To print, import “forge-std/console.sol”."
+            return "tests and scripts run in Foundry. To print messages, import “forge-std/console.sol”."
         if not IS_POSSIBLE:
             return f"this tab has no such file, so {_PASTE}."
         package = _SCOPED_PACKAGE.match(path)

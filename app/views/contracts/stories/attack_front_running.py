@@ -19,7 +19,7 @@ ATTACKS: Final = (
         stop=Breakpoint("puzzle_1", "solve", "send(msg.sender, prize)"),
         clue="The solver found the answer, but msg.sender is the watcher, who paid twice the tip.",
         due_us=ROUND_US,
-        repair="Repaired in sealed_puzzle.vy: first `def commit(` to a hash.",
+        repair="Repaired in sealed_puzzle.vy: `def commit(` records a hash first.",
         beside=SOLVER,
     ),
     Exploit(
@@ -34,7 +34,7 @@ ATTACKS: Final = (
     ),
 )
 HEADLINES: Final = (
-    "The first answer in a block wins the prize; until then everyone can read it in the mempool.",
+    "The first answer to get into a block wins; until then, everyone can read it in the mempool.",
     "The watcher copied the answer from the mempool, paid twice the tip, and got in first.",
     "Copying a sealed answer did not help, because only the solver can reveal it.",
 )

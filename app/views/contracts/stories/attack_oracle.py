@@ -8,7 +8,7 @@ from app.views.contracts.reader import Chart, ContractReader, Story, build_serie
 from chain.economy.applications.attack_oracle import ROBBED_US, THIEF, TRIED_US, UNIT
 
 OPENING: Final = "A pool and three lending markets are deployed and funded."
-CAVEAT: Final = "The chain can't know the true price of gold, only what the pool says."
+CAVEAT: Final = "The chain knows only the pool's price for gold, not the true price."
 ATTACKS: Final = (
     Exploit(
         title="the price of a moment",
@@ -21,7 +21,7 @@ ATTACKS: Final = (
             "During the flash loan the market reads the price of gold, and the pool now quotes 25 times the old price."
         ),
         due_us=ROBBED_US,
-        repair="Repaired in average_oracle.vy: `self.average` over minutes, not a spot price.",
+        repair="Repaired in average_oracle.vy: `self.average` spans minutes, unlike a spot price.",
     ),
     Exploit(
         title="the average holds",

@@ -25,7 +25,7 @@ SENTENCES: Final = {
     "released": "{buyer} confirmed deal #{deal}: {seller} gets the {amount:coins}.",
     "given back": "{seller} cancelled deal #{deal}: {buyer} gets the {amount:coins} back.",
     "cancelled": "{seller} had not accepted the deal, so {buyer} took the {amount:coins} back.",
-    "divided": "The arbiter divided deal #{deal}: {to_seller:coins} for {seller}, {to_buyer:coins} back to {buyer}.",
+    "divided": "The arbiter settled deal #{deal}: {to_seller:coins} for {seller}, {to_buyer:coins} back to {buyer}.",
     "expired": "{buyer} did not respond before the deadline, so {seller} gets the {amount:coins}.",
     "undecided": "The arbiter did not decide in time, so {buyer} gets the {amount:coins} back.",
 }

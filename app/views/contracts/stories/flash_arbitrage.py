@@ -31,7 +31,9 @@ class ArbitrageTrade(NamedTuple):
 def build_story(reader: ContractReader) -> Story:
     synced = [reader.list_events(label, "Sync") for label in POOLS]
     if not all(synced):
-        return Story("The founder gives two pools the same liquidity; a trader without capital deploys the loop.")
+        return Story(
+            "The founder gives two pools the same liquidity; a trader with no capital deploys an arbitrage bot."
+        )
     prices = [
         [(event.time_us, event.values["reserve1"] / event.values["reserve0"]) for event in events] for events in synced
     ]
@@ -105,11 +107,12 @@ def _build_headline(reader: ContractReader, loop: ArbitrageTrade | None, is_apar
     if loop is not None:
         return (
             f"A trader without capital took {format_amount(loop.coins, 2)} {WRAPPED} from the {loop.source}, "
-            f"sold it in the {loop.target}, paid, and kept {format_amount(loop.gain, 3)} USD: all in one transaction."
+            f"sold it in the {loop.target}, repaid the loan and kept {format_amount(loop.gain, 3)} USD, "
+            "all in one transaction."
         )
     if is_apart:
         return "The pools' prices now differ by more than the two fees, so arbitrage is profitable."
-    return "The prices are nearly the same: two fees would cost more than a loop could gain."
+    return "The prices are nearly the same: the two fees would exceed any gain from arbitrage."
 
 
 def _build_figure(loop: ArbitrageTrade) -> FlowsFigure:

@@ -21,7 +21,7 @@ WORDS: Final[dict[Tone, str]] = {"muted": "hidden", "good": "shown", "bad": "cha
 MAX_ROWS: Final = 8
 MAX_HASHES: Final = 4
 SENTENCES: Final = {
-    "Issued": "{issuer} issued a credential to {subject}; the chain only holds its hash.",
+    "Issued": "{issuer} issued a credential to {subject}; the chain holds only its hash.",
     "Revoked": "{subject}'s {kind} was revoked ({reason}) and will never be valid again.",
     "KeyAdded": "{identity} registered a signing key for their identity.",
     "KeyRevoked": "{identity} revoked a key.",
@@ -99,7 +99,7 @@ def _describe_presentation(application: Identity, showing: Shown) -> str:
     if not showing.is_signed:
         return f"{start}, and got “{value}”, which is not what the {OFFICES[showing.paper.office]} wrote: refused."
     if not showing.is_verified:
-        return f"{start}, but the {OFFICES[showing.paper.office]} has revoked that credential: refused."
+        return f"{start}, but the {OFFICES[showing.paper.office]} has revoked that credential, so it was refused."
     return f"{start}: “{value}” is in a valid credential; the rest of it stayed hidden."
 
 

@@ -107,7 +107,10 @@ def _build_headline(reader: ContractReader, price: int | None, ill: list[str]) -
     if last is None:
         return "The market is open and waiting for its first deposit."
     if ill and last.name != "Liquidated":
-        return f"{join_names(ill)} {'has' if len(ill) == 1 else 'have'} too little collateral: anyone may liquidate."
+        return (
+            f"{join_names(ill)} {'has' if len(ill) == 1 else 'have'} too little collateral, "
+            "so anyone may liquidate the debt."
+        )
     return reader.fill_template(SENTENCES[last.name], last, asset=WRAPPED)
 
 

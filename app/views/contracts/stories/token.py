@@ -7,7 +7,7 @@ from app.base.models import NamedValue
 from app.views.contracts.reader import Chart, ContractReader, Story, build_series
 from chain.economy.applications.token import TOKEN
 
-OPENING = "The founder is deploying the token and its sale."
+OPENING = "The founder is deploying the token and its sale contract."
 CAVEAT: Final = "The chain can't know whether the token will ever be worth anything."
 MAX_OWNERS = 5
 QUESTIONS = ("sold_lots", "goal_lots", "cap_lots", "price_per_lot", "deadline_s")
@@ -62,7 +62,7 @@ def _build_headline(reader: ContractReader, sold: int, goal: int, is_open: bool)
         done = "the goal is reached" if sold >= goal else f"{format_count(goal - sold)} more to reach the goal"
         return f"{reader.name(last['buyer'])} bought {plural(last['lots'], 'lot')}; {done}."
     if reader.read("token_sale", "state") == "waiting":
-        return "The sale has not started: first the founder transfers the tokens to it."
+        return "The sale won't start until the founder transfers the tokens to its contract."
     if is_open:
         return "The sale is open; there are no buyers yet."
     if sold < goal:

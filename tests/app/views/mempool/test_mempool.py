@@ -85,7 +85,7 @@ def test_the_box_of_the_queue_holds_what_the_next_block_then_takes() -> None:
         return read_bids(payer.world, get_mempool(payer.world, NodeId(0), payer.simulation.now_us), own)
 
     bids = read()
-    assert bids.sentence == "Only 4 of 6 fit. The lowest tip that makes the block is 60."
+    assert bids.sentence == "Only 4 of 6 fit. The lowest tip that gets into the block is 60."
     assert read(payer.address).sentence == "With a tip of 40, the last of yours is number 6 of 6. It has to wait."
     figure, positions = build_queue(bids._replace(mine={0}), Holders(payer.world), rows=3, cursor=3, middle=3)
     assert positions == [0, 3, 4], "the user's own, the cursor's, and the best that is left out"

@@ -53,7 +53,7 @@ def test_a_list_is_read_as_the_table_says(text: str) -> None:
 
 def test_one_warning_names_every_line_with_a_doubtful_comma() -> None:
     assert read("Omar,2,50 rent\nInes,5,rent\nInes,1,5 kg\nOmar,12,10 pizzas").warnings == (
-        "Line 1 pays 2, not 2,50. If that is one number, write it like 1000 or 2.5. Also check lines 3, 4.",
+        "Line 1 pays 2, not 2,50. If you meant one number, use the format 1000 or 2.5. Also check lines 3, 4.",
     )
 
 

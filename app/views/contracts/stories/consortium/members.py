@@ -136,7 +136,7 @@ def build_figure(world: World, at_us: TimeUs) -> FlowsFigure:
     barrier = Flow("barrier", "no key", "broken", "readers", "excluded", shape="unpaid")
     if not shared:
         return FlowsFigure(
-            sentence="Only nodes on the list can open blocks and transactions.",
+            sentence="Only nodes on the list can read blocks and transactions.",
             holders=(
                 Holder("readers", "The chain", "holds", Slot(0), note=readers),
                 Holder("excluded", "Nothing", "plain", Slot(1), note=excluded),

@@ -252,7 +252,7 @@ def test_samples_follow_reorgs() -> None:
         readings.read(60)
     before = readings.analysis.before["transactions"]
     titles = [choice.title for choice in build_choices(readings.analysis, "transactions")]
-    assert f"On the most recently abandoned branch, it was {format_value(before)}." in titles
+    assert f"On the most recently abandoned branch, the value was {format_value(before)}." in titles
     fresh = Analysis(simulation, ["transfer_value"], is_read=False)
     found = dict[int, Any]()
     while (height := fresh.advance()) is not None:

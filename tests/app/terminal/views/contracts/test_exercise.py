@@ -77,7 +77,7 @@ async def test_a_loan_with_an_owner_and_a_deadline(start_still):
         assert re.match(r"In 7 days: timestamp 1 767 83\d \d{3}, block #60\d{3}\nIt would succeed", answer)
         assert "Seized previous zero address, debtor Throwaway 2, amount 2 ether" in answer
         await student.debug(r"(?s)In 7 days.*block\.timestamp +uint256 +1 767 83", "end")
-        assert "only Try can run at a later time" in await student.press("send", "Throwaway 2")
+        assert "only “Try” can run a call at a later time" in await student.press("send", "Throwaway 2")
 
         await student.choose("clock")
         time_s, number = read_numbers(await student.call_at(""))

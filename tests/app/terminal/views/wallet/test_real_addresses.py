@@ -62,5 +62,5 @@ async def test_the_page_shows_addresses_and_no_secret(tmp_path: Path, monkeypatc
         with pytest.raises(real_addresses.ChainroomError, match="Everyone can see this screen"):
             await show_addresses(player.app)
         monkeypatch.setattr(real_addresses, "find_spec", lambda _: None)
-        with pytest.raises(real_addresses.ChainroomError, match="need the package bip-utils"):
+        with pytest.raises(real_addresses.ChainroomError, match="need the bip-utils package"):
             await show_addresses(player.app)
