@@ -54,7 +54,9 @@ and `--nodes 20` are shortcuts for setting `consensus.protocol` and `network.nod
 accepts all three options. If you pass them to `chainroom` without a subcommand, it starts a new sandbox. Durations are
 written as strings such as `"250ms"`, `"30m"`, `"1h30m"` or `"7d"`.
 
-chainroom reports all errors in a file at once, with their line numbers. Quotes around numbers are optional, choices are
+chainroom reports all errors in a file's keys and types at once, with their line numbers. Errors that depend on the
+network, such as an unknown place, may appear only after you have fixed those.
+Quotes around numbers are optional, choices are
 case-insensitive, and you can use a single string in place of a list of strings. The same rules apply to lessons, plans
 and themes.
 

@@ -12,9 +12,8 @@ from chain.lab.attack_cost import get_holdings
 from chain.lab.experiments import build_hits
 from chain.ledger.transaction import decode_transaction
 from chain.replay import Replay
-from chain.simulation.admission import is_active
 from chain.simulation.commands import Redraw, SubmitTransaction
-from chain.simulation.facts import find_split_off, is_included
+from chain.simulation.facts import find_split_off, is_included, is_partitioned
 from chain.simulation.joining import Joining
 from chain.simulation.reorgs import ForkFinder
 from chain.simulation.report import compute_verdict
@@ -75,7 +74,7 @@ def run_future(future: Future) -> tuple[str, ...]:
         is_settled = facts["confirmed"] and all(elsewhere) and not _is_race_open(simulation, record.id)
         facts["undecided"] = not (facts["reversed"] or is_settled)
     facts["halted"] = _has_halted(world, future.at_us)
-    facts["unhealed"] = _is_partitioned(world)
+    facts["unhealed"] = is_partitioned(world)
     return tuple(name for name, is_true in facts.items() if is_true)
 
 
@@ -88,12 +87,6 @@ def _has_halted(world: World, since_us: TimeUs) -> bool:
     """Return whether the chain or its finality has stood still at any time after a moment."""
     halts = compute_verdict(world)["halts"]
     return any(round((halt["from_seconds"] + halt["seconds"]) * SECOND) > since_us for halt in halts)
-
-
-def _is_partitioned(world: World) -> bool:
-    """Return whether some running members of the network can't reach each other."""
-    groups = world.network.links.compute_groups(world.now_us)
-    return len({groups[node] for node in range(world.node_count) if is_active(world, node)}) > 1
 
 
 def run_sample(future: Future) -> tuple[TimeUs, tuple[str, ...]]:

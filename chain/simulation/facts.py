@@ -26,6 +26,7 @@ from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.consensus.gasper import GasperRules
 from chain.node.transaction_records import TransactionRecord
+from chain.simulation.admission import is_active
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
 from chain.units import NEVER, NodeId, TimeUs
@@ -358,3 +359,9 @@ def find_rivals(world: World, at_us: TimeUs, head: BlockRecord) -> Iterator[tupl
             fork = next((ancestor for ancestor in world.tree.iter_branch(tip) if ancestor.index in followed), None)
             if fork is not None:
                 yield tip, fork
+
+
+def is_partitioned(world: World) -> bool:
+    """Return whether some running members of the network can't reach each other now."""
+    groups = world.network.links.compute_groups(world.now_us)
+    return len({groups[node] for node in range(world.node_count) if is_active(world, node)}) > 1

@@ -30,7 +30,7 @@ from app.timeline.director import list_own_commands
 from app.timeline.locations import read_location
 from app.timeline.slides import go_to_slide, has_written_captions, list_slides
 from app.timeline.timeline import TimelineEntry, get_timeline
-from app.views.wallet.payment_history import describe_payment
+from app.views.wallet.payment_history import name_payment
 from chain.simulation.reorgs import ForkFinder, ObservedReorg, ReorgFinder, find_reorgs
 from chain.simulation.world import World
 from chain.units import NEVER, TimeUs
@@ -240,10 +240,10 @@ def _describe_reorgs(world: World, observed: Iterable[ObservedReorg]) -> list[Ti
 
 
 def _find_payments(app: WalletProgram) -> list[TimelineEntry]:
-    """Return the user's payments, contract calls and other transactions."""
+    """Return the user's payments, contract calls and other transactions, without their states, which come later."""
     holders = get_holders(app, app.run_shown.simulation.world)
     return [
-        TimelineEntry(payment.time_us, "payment", describe_payment(payment, holders))
+        TimelineEntry(payment.time_us, "payment", name_payment(payment, holders))
         for account in app.wallets.accounts
         for payment in app.payments.compute_account(account.address).list_payments()
     ]

@@ -11,6 +11,7 @@ from chain.analytics.diagnosis.model import HEALTHY
 from chain.analytics.grades import Grade, read_weights
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.protocol_file import find_file_name
+from chain.simulation.facts import is_partitioned
 from chain.units import Hash
 
 TONES: Final[dict[str, Tone]] = {"A": "good", "B": "good", "C": "warning", "D": "bad", "F": "bad"}
@@ -23,7 +24,9 @@ class Finding(NamedTuple):
     blocks: tuple[BlockRecord, ...] = ()
 
 
-UNHARMED: Final = Finding("The grades have barely been affected so far.")
+UNHARMED: Final = Finding("At the moment, this doesn't lower the letter grade for security or service.")
+_HOLDER_COUNTS: Final = ("power_nakamoto", "undo_nakamoto")
+"""These metrics count all running nodes, whether or not they can reach each other."""
 
 
 class NetworkVerdict(NamedTuple):
@@ -56,6 +59,8 @@ def describe_weakest(readings: Readings, grade: Grade) -> str:
     )
     if metric.finding and is_default:  # another scale may call the opposite values bad
         template = {0.0: metric.finding_for_zero, 1.0: metric.finding_for_one}.get(value) or metric.finding
+        if value > 1 and grade.weakest in _HOLDER_COUNTS and is_partitioned(readings.analysis.simulation.world):
+            template += ", and fewer may be enough while the network is split"
         return template.format(format_roughly(value))
     return f"{grade.weakest.replace('_', ' ')} is {format_value(value)} {metric.unit}".rstrip()
 

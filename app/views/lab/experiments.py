@@ -148,9 +148,11 @@ def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
         _, counts = np.unique(compute_heads(world, moment_us), return_counts=True)
         most = int(counts.max())
         bars.append(Bar(f"{(moment_us - since_us) / SECOND:.0f} s", (most, world.node_count - most), str(most)))
+    others = [name_fault(world, other) for began_us, other in faults if _find_end_us(world, other, began_us) > since_us]
     text = join_sentences(
         f"The last fault was: {name_fault(world, fault)}.",
         f"It ended at {name_time(end_us)}." if end_us <= at_us else "",
+        f"Already in force when it began: {'; '.join(others)}." if others else "",
         _describe_halt(world, since_us, max(since_us, min(at_us, end_us - 1))),
         f"Measured in this run, at {MAX_BARS} moments between {name_time(since_us)} and {name_time(moments[-1])}.",
     )

@@ -196,9 +196,14 @@ def describe_other(payment: Payment, holders: Holders) -> str:
     return f"{arrow} {holders.describe(payment.other)}"
 
 
+def name_payment(payment: Payment, holders: Holders) -> str:
+    """Return amount and counterparty: ``−5 → Omar``."""
+    return f"{format_change(payment, holders.ledger)} {describe_other(payment, holders)}"
+
+
 def describe_payment(payment: Payment, holders: Holders) -> str:
     """Return amount, counterparty and state: ``−5 → Omar: final``."""
-    return f"{format_change(payment, holders.ledger)} {describe_other(payment, holders)}: {payment.state}"
+    return f"{name_payment(payment, holders)}: {payment.state}"
 
 
 def compute_row_key(payment: Payment | Income) -> object:

@@ -109,3 +109,16 @@ async def test_sharing_a_line_says_that_captions_need_the_file(tmp_path, scenari
         await player.press(*in_menu("Copy this moment"))
         await player.see("Asked the terminal")
         assert ("speaker" in player.text) == has_captions
+
+
+async def test_captions_under_another_protocol_say_which_one_they_were_written_for(tmp_path):
+    async with play(tmp_path, (80, 24), VIEWS) as player:
+        await present(player, "talk")
+        await player.until(lambda: player.session.replay.is_finished)
+        for protocol in ("Raft", "Tendermint"):
+            await player.press(*in_menu("Try another consensus"), *protocol, "enter")
+            await player.see(f"Go on with {protocol}")
+            await player.press("enter")
+            assert list_slides(player.session)[0].name == "Written for Proof of Work: On chain"
+        await present(player)
+        assert list_slides(player.session)[0].name == "On chain"

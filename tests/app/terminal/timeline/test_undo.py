@@ -9,6 +9,7 @@ from app.run.session import Session
 from app.terminal.menu import build_palette
 from app.terminal.palette import list_offers
 from app.terminal.shell.menu import find_entries
+from app.terminal.timeline.bookmarks import find_moments
 from app.terminal.timeline.follow import FollowPage
 from app.terminal.timeline.undo import COMPUTING, IN_LESSON, NO_PAYMENT, NOT_SIGNED
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
@@ -262,3 +263,9 @@ async def test_asks_first_if_only_a_scheduled_payment_would_stay_behind(home):
         player.app.payments.schedule(player.app.wallets.account, (Transfer(bytes(20), COIN),), "slow", "in 30m")
         await player.press(*in_menu("undo"))
         await player.see("Undo this payment?", "• 1 scheduled payment")
+
+
+async def test_jumping_back_to_a_payment_does_not_announce_its_later_state(tmp_path, monkeypatch):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    async with play_with_coins(tmp_path) as player:
+        assert [moment.text for moment in find_moments(player.app) if moment.kind == "payment"] == ["+100 ← faucet"]

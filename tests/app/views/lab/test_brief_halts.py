@@ -4,7 +4,7 @@ import pytest
 
 from app.run.faults.syntax import parse_fault
 from app.run.saves.starting import read_shipped_scenario
-from app.views.lab.experiments import measure_attack
+from app.views.lab.experiments import measure_attack, measure_fault
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import TurnByzantine
 from chain.units import SECOND
@@ -18,3 +18,11 @@ def test_a_brief_halt_during_a_long_attack_is_marked(fault, is_halted):
     run.submit(parse_fault(fault))
     run.run_until(400 * SECOND)
     assert ("The chain halted." in measure_attack(run.world, run.now_us).text) == is_halted
+
+
+def test_a_halt_is_not_blamed_on_the_last_fault_alone():
+    run = build(apply_settings(read_shipped_scenario("classroom"), ["traffic.rate_per_s=0"]), 1)
+    for fault in ("loss n01 10% for 1s", "stop all", "lag n02 2s"):
+        run.submit(parse_fault(fault))
+        run.run_until(run.now_us + 10 * SECOND)
+    assert "Already in force when it began: stop all. The chain halted." in measure_fault(run.world, run.now_us).text

@@ -13,13 +13,14 @@ from textual.pilot import Pilot
 from app.base.formatting import format_value
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.import_export import get_exports
+from app.run.faults.syntax import parse_fault
 from app.run.saves.starting import read_shipped_scenario
 from app.terminal.views.analytics.widgets import GradeTiles, InclusionStrip
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.analytics.history import SAMPLES
 from app.views.analytics.readings import Readings
 from app.views.analytics.tables import build_choices
-from app.views.analytics.verdict import build_verdict
+from app.views.analytics.verdict import build_verdict, describe_weakest
 from chain.analytics.analysis import Analysis
 from chain.economy.application import Application
 from chain.scenario import apply_settings, build
@@ -334,3 +335,19 @@ def test_a_chain_that_never_starts_has_no_grade_but_a_warning() -> None:
         simulation.run_until(until)
         readings.read(60)
         assert (readings.grades, build_verdict(readings).tone) == ({}, tone)
+
+
+def test_the_number_of_nodes_that_can_halt_the_chain_is_qualified_during_a_partition() -> None:
+    settings = ["consensus.protocol=raft", "network.nodes=5"]
+    simulation = build(apply_settings(read_shipped_scenario("classroom"), settings), 1)
+    simulation.run_until("30s")
+    simulation.submit(parse_fault("partition n01 n02 for 1m"))
+    for until, is_split in (("75s", True), ("3m", False)):
+        simulation.run_until(until)
+        readings = Readings(simulation)
+        readings.read(inf)
+        finding = describe_weakest(readings, readings.grades["decentralisation"])
+        assert finding.startswith("3 nodes together can halt the chain")
+        assert ("fewer may be enough" in finding) == is_split
+        verdict = build_verdict(readings)
+        assert not any("so far" in other.sentence for other in verdict.others), "it knows only the present grades"
