@@ -5,7 +5,7 @@ import os
 import signal
 import sys
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager, redirect_stderr
+from contextlib import contextmanager, redirect_stderr, suppress
 from functools import partial
 from multiprocessing import active_children, get_context, parent_process
 from threading import Thread
@@ -58,7 +58,15 @@ def _work_on_cores(tasks: Iterable[T], work: Callable[[T], R]) -> Iterator[R]:
         except BaseException:
             for child in own:
                 child.terminate()  # the remaining results are not needed
+            _release_sender(pool)
             raise
+
+
+def _release_sender(pool: concurrent.futures.Executor) -> None:
+    """Early releases of Python 3.11 wait forever to send a large task to workers that have ended."""
+    if sys.version_info[:2] == (3, 11) and sys.version_info.micro < 7:
+        with suppress(OSError):  # the pool may be closing it too
+            pool._call_queue._reader.close()  # type: ignore[attr-defined]  # there is no public way
 
 
 @contextmanager
