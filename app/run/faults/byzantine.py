@@ -1,7 +1,8 @@
 """The nodes that break the protocol."""
 
 from chain.adversary.byzantine import Byzantine
-from chain.simulation.commands import DoubleSpend, Heal, StartTwin, TurnByzantine
+from chain.simulation.commands import Collude, DoubleSpend, Heal, StartTwin, TurnByzantine
+from chain.simulation.fault_base import find_faults
 from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
 
@@ -21,6 +22,9 @@ def list_dishonest(world: World, at_us: TimeUs) -> list[NodeId]:
                     later.setdefault(NodeId(command.node), not is_bad)  # until then, it was the opposite
         turned = later | earlier
         bad = (bad - later.keys()) | {node for node in later if turned[node]}
+    for fault in find_faults(world, at_us):
+        if isinstance(fault.command, Collude):  # only one colluder on each side has a Byzantine agent
+            bad.update(map(NodeId, fault.nodes))
     return sorted(bad | {*list_twins(world, at_us).values()})
 
 

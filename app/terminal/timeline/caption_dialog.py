@@ -37,8 +37,12 @@ def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, at_
     before = tuple(session.bookmarks)
 
     def keep() -> None:
+        original = session.tag.save.identity
         if session.bookmarks != before and not app.is_following and (name := keep_captions(app.saves, session)):
-            app.show_notice(f"The change is saved in {name}.")
+            notice = f"The change is saved in {name}."
+            if session.tag.save.identity != original:
+                notice += " That is a new copy among your saves, and the original is unchanged."
+            app.show_notice(notice, is_answer=True)
             start_worker(app, app.write_journal)  # at once, or after a crash the run would not know its save
 
     def close(_: object) -> None:

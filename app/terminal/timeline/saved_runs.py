@@ -10,6 +10,7 @@ from app.terminal.shell.dialogs import ChoiceDialog, NameDialog
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.workers import start_worker
+from app.timeline.left_recording import PRESENT_KEY
 from app.timeline.slides import has_slides
 
 
@@ -20,14 +21,23 @@ def ask_save(app: WalletProgram) -> None:
 
     def confirm(name: str | None) -> None:
         if name:
-            purpose = "replay or present" if has_slides(session) else "replay"
-            app.show_notice(f"Saved as {name}. Press {describe_way(app, 'run.open')} to {purpose} it.")
+            app.show_notice(f"Saved as {name}. {_describe_next(app)}", is_answer=True)
             start_worker(app, app.write_journal)  # at once, or after a crash the run would not know its save
 
     save = partial(save_session, app.saves, session)
     where = f"Saves are kept in {app.saves.directory}."
     proposed = propose_name(app.saves, session)
     app.push_screen(NameDialog("Save the run", f"{lead} {where}", proposed, save, "Save"), confirm)
+
+
+def _describe_next(app: WalletProgram) -> str:
+    """Say how to open the new save. The list now selects that, so the way back to a slide has changed."""
+    way = describe_way(app, "run.open")
+    recording = app.left_recording
+    if recording is not None and recording.is_origin_of(app.run_shown):
+        return f"To return to {recording.position}, press {way}, select “{recording.name}” and press {PRESENT_KEY}."
+    purpose = "replay or present" if has_slides(app.run_shown) else "replay"
+    return f"Press {way} to {purpose} it."
 
 
 def ask_theme(app: WalletProgram) -> None:

@@ -142,12 +142,14 @@ def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
         return None
     since_us, fault = latest
     end_us = _find_end_us(world, fault, since_us)
+    if end_us == since_us:
+        return ExperimentResult(f"The last fault was: {name_fault(world, fault)}. It ended before any time had passed.")
     moments = _list_moments(since_us, min(at_us, 2 * end_us - since_us))
     bars = []
     for moment_us in moments:
         _, counts = np.unique(compute_heads(world, moment_us), return_counts=True)
         most = int(counts.max())
-        bars.append(Bar(f"{(moment_us - since_us) / SECOND:.0f} s", (most, world.node_count - most), str(most)))
+        bars.append(Bar(f"{(moment_us - since_us) / SECOND:.0f} s", (most,), str(most)))
     others = [name_fault(world, other) for began_us, other in faults if _find_end_us(world, other, began_us) > since_us]
     text = join_sentences(
         f"The last fault was: {name_fault(world, fault)}.",

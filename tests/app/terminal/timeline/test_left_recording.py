@@ -122,3 +122,20 @@ async def test_captions_under_another_protocol_say_which_one_they_were_written_f
             assert list_slides(player.session)[0].name == "Written for Proof of Work: On chain"
         await present(player)
         assert list_slides(player.session)[0].name == "On chain"
+
+
+async def test_saving_a_branch_says_how_the_way_back_has_changed(tmp_path):
+    async with play(tmp_path, (120, 36), VIEWS) as player:
+        await present(player, "talk")
+        await branch_at_slide(player, 1)
+        await player.press("ctrl+s", "ctrl+u", *"idea", "enter")
+        await player.see("To return to slide 1, press o, select “talk” and press f5.")
+        await present(player, "talk")
+        await player.see("◂ 1/4")
+
+
+async def test_editing_a_file_says_that_the_change_went_into_a_copy(tmp_path):
+    async with play(tmp_path, (120, 36), VIEWS) as player:
+        await present(player, str(tmp_path / "talk.json"))
+        await player.press(*in_menu("Bookmark"), *"Hello", "enter")
+        await player.see("saved in talk 2.", "the original is unchanged")

@@ -1,7 +1,8 @@
-"""A card marks a halt even if it lies between the moments that its bars show."""
+"""The Lab's cards about the open run name its halts, faults and attackers."""
 
 import pytest
 
+from app.run.faults.byzantine import list_dishonest
 from app.run.faults.syntax import parse_fault
 from app.run.saves.starting import read_shipped_scenario
 from app.views.lab.experiments import measure_attack, measure_fault
@@ -26,3 +27,13 @@ def test_a_halt_is_not_blamed_on_the_last_fault_alone():
         run.submit(parse_fault(fault))
         run.run_until(run.now_us + 10 * SECOND)
     assert "Already in force when it began: stop all. The chain halted." in measure_fault(run.world, run.now_us).text
+
+
+def test_the_cards_mark_every_colluder_and_draw_the_numbers_that_they_print():
+    run = build(apply_settings(read_shipped_scenario("classroom-pos"), ["network.nodes=6"]), 1)
+    run.run_until(SECOND)
+    run.submit(parse_fault("collude n00 n01 n02"))
+    run.run_until(120 * SECOND)
+    assert list_dishonest(run.world, run.now_us) == [0, 1, 2]
+    bars = measure_fault(run.world, run.now_us).bars
+    assert [sum(bar.parts) for bar in bars] == [int(bar.note) for bar in bars] != []
