@@ -105,7 +105,7 @@ async def test_lists_the_teachers_own_plans_with_their_problems(ask) -> None:
     teacher = ask("teacher")
     plans = {plan["name"]: plan for plan in (await teacher.get("/class/plans")).json()}
     assert plans["good"] == {"name": "good", "title": "Größe", "minutes": 4, "problem": ""}
-    assert plans["empty"]["problem"].startswith("empty.toml, line 1: part")
+    assert plans["empty"]["problem"].startswith("empty.toml, line 1: 'part'")
     assert (await teacher.put("/class/plan", json={"name": "../plans/good"})).status_code == 404
     assert (await ask("reader").get("/class/plans/good")).status_code == 403
 

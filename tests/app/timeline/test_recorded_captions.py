@@ -106,7 +106,7 @@ CONDITIONS: dict[str, dict[str, str | Since]] = {
     },
     "first-payment": {
         "12 nodes": "nodes == 12 and nodes_off_chain == 0",
-        "is passing it on": Since("submitted('amount', 'Omar') == 25 and height == 0", 1),
+        "passes it on": Since("submitted('amount', 'Omar') == 25 and height == 0", 1),
         "into block 1": "height == 1 and paid_by('Omar') == 25",
         "counts as final": "height == 6 and final_height_at('n00') == 1",
     },

@@ -115,7 +115,7 @@ async def test_shows_invalid_settings_inline(start_still: Start) -> None:
         view._chosen = []
         view.query_one("Input").value = "1m"  # type: ignore[attr-defined]
         await pilot.press("c")
-        assert "select them with enter" in " ".join(app.get_text().split())
+        assert "Press enter to select" in " ".join(app.get_text().split())
 
 
 async def test_a_row_has_an_explanation(start_still: Start) -> None:

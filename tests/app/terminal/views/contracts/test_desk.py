@@ -240,7 +240,7 @@ async def test_reports_an_invalid_contract_file_and_allows_a_retry(start_still, 
         await app.wait_until(lambda: isinstance(app.screen, ArtifactDialog))
         field = app.screen.query_one(Input)
         for text, problem in (
-            (str(tmp_path / "no.json"), "no.json: there"),
+            (str(tmp_path / "no.json"), "no.json doesn't"),
             (str(tmp_path), "cannot be read"),
             ("a\0b", "embedded null byte"),
             (str(tmp_path / "abi.json"), "an ABI alone is not enough"),

@@ -25,6 +25,6 @@ async def test_a_new_sender_can_pay_for_a_call(start_still, has_wallet):
         if has_wallet:
             await app.wait_until(lambda: isinstance(app.screen, AccountDialog))
             await pilot.press(*"Bidder", "enter")
-        await student.see(r"(?s)arrive with the next block.*from +(Bidder|Throwaway) ▾")
+        await student.see(r"(?s)will arrive with the.*next block.*from +(Bidder|Throwaway) ▾")
         app.play(120)
         assert app.payments.compute_account(app.wallets.account.address).balance.confirmed == 100 * COIN

@@ -189,6 +189,6 @@ async def test_other_runs_say_which_have_a_diagram(start_still: Any, protocol: s
     run.run_until(TimeUs(SECOND))
     async with start_still(SMALL, 1, run=run) as (app, pilot):
         await pilot.press("c", "d")
-        await see(app, "up to 12 nodes")
+        await see(app, "with up to 12")
         assert not isinstance(app.screen, DiagramPage)
         assert "Messages (d)" not in app.get_text()

@@ -226,7 +226,7 @@ async def test_wallets_are_switched_named_and_deleted(home: Path) -> None:
         await choose(player, "delete_wallet")
         await player.expect(Dialog)
         await player.press("enter")
-        await player.see("the word delete, or esc")
+        await player.see("the word delete to confirm")
         await fill(player, "delete")
         await player.until(lambda: wallets.name == "Work", "the other wallet")
         assert [path.name for path in home.glob("wallet*.json*")] == ["wallet-2.json", "wallet-2.json.bak"][:1] or (

@@ -155,7 +155,7 @@ async def test_shows_a_shop_when_to_hand_over_the_goods(home: Path) -> None:
         await player.advance_until(lambda: player.payments[0].state == "final")
         await ask("Yes, hand the goods over")
         player.wallet.form.fees.focus()
-        await ask("the same for 5 coins as for 5000")
+        await ask("the same for 5 coins")
 
 
 async def test_a_second_payment_with_the_same_coins_waits_for_more(home: Path) -> None:
@@ -446,7 +446,7 @@ async def test_adds_watches_and_cycles_through_accounts(home: Path) -> None:
         await player.type("[/red] Shop")
         dialog.query_one("#address", Input).value = "cr1qzzz"
         await player.press("enter")
-        await player.see("42 characters")
+        await player.see("a complete one has 42")
         dialog.query_one("#address", Input).value = encode_address(faucet)
         await player.press("enter")
         await player.home_again()
@@ -668,7 +668,7 @@ async def test_reports_and_keeps_an_unreadable_wallet_file(home: Path) -> None:
     async with play(home) as player:
         await player.press("3")
         await player.see("This wallet file cannot be read", "Press r to restore its keys from the phrase")
-        assert "wallet.json:isnotJSON" in "".join(player.text.split()), "wherever the folder's name breaks the line"
+        assert "wallet.jsonisnotJSON" in "".join(player.text.split()), "wherever the folder's name breaks the line"
         await player.press("w")
         await player.pause()
         assert player.app.screen is player.app.home
