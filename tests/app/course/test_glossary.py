@@ -66,8 +66,8 @@ async def test_a_key_opens_the_glossary_and_typing_searches(start_still: Any) ->
     async with start_still((80, 24)) as (app, pilot):
         await pilot.press("h")
         rows = app.get_text().split("\n")
-        y = next(index for index, row in enumerate(rows) if "Press M" in row)
-        await pilot.click(offset=(rows[y].index("Press M"), y))
+        y = next(index for index, row in enumerate(rows) if "press M" in row)
+        await pilot.click(offset=(rows[y].index("press M"), y))
         assert isinstance(app.screen, GlossaryScreen)
         await pilot.press(*"nonce")
         assert str(app.screen.query_one(Static).content).startswith("Nonce  ")

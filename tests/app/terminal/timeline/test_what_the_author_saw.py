@@ -94,7 +94,7 @@ async def read_slide(app: Any, pilot: Any) -> str:
 
 def read_account(body: str) -> list[str]:
     """Return the name, address, balance and payments on the Wallet screen, which loses its controls in a slide."""
-    card = re.search(r"(?s)─ (\w+) · .*address +(cr1\w+).*spendable(?: then)? (\S+)", body)
+    card = re.search(r"(?s)─ (\w+) · .*address +(cr1\w+).*spendable(?: at that time)? (\S+)", body)
     assert card
     history = body.partition("─ History")[2].partition("╰")[0]
     return [*card.groups(), *(row for row in history.splitlines() if row.strip("│ "))]

@@ -153,7 +153,9 @@ async def test_the_menu_restores_a_phrase_from_another_wallet_program(home: Path
         await player.pause()
         await player.click("More e")
         menu = await player.expect(MenuScreen)
-        assert "Restore from a key file" in player.text
+        await player.press(*"key file")
+        await player.see("Restore from a key file")
+        await player.press("ctrl+u")
         await player.press("escape")
         await player.home_again()
         assert menu is not player.app.screen
