@@ -25,6 +25,7 @@ from app.timeline.slides import STAYS_US, count_reached, find_slide, get_stay, h
 from app.views.network.map import get_newest, get_spread
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.parameters import TRANSFER_GAS
+from chain.replay import Bookmark
 from chain.simulation.commands import MineBlock, RequestCoins, SubmitTransaction, TakeNode, TurnByzantine
 from chain.simulation.facts import find_recovery, find_rival_chains, is_ancestor
 from chain.simulation.world import World
@@ -126,10 +127,20 @@ def choose_caption(session: Session, since_us: int = 0, *, has_commands: bool = 
     if session.is_on_way:
         return RunCaption(ON_WAY)
     if slide := find_slide(session):
-        return RunCaption(slide.name)
+        return RunCaption(_attribute(session, slide))
     if session.is_over:
         return RunCaption("The recording ends here.")
     return _describe_run(session, since_us, has_commands=has_commands)
+
+
+def _attribute(session: Session, slide: Bookmark) -> str:
+    """Return a caption. One that was copied from a run under another protocol says so, since it may be untrue here."""
+    origin = session
+    while origin.parent is not None and slide in origin.parent.bookmarks:
+        origin = origin.parent
+    if origin.simulation.world.consensus.name == session.simulation.world.consensus.name:
+        return slide.name
+    return f"Written for {get_presentation(origin.simulation.world).title}: {slide.name}"
 
 
 def _describe_run(session: Session, since_us: int, *, has_commands: bool) -> RunCaption:

@@ -34,8 +34,6 @@ LETTERS_PER_S: Final = 15
 """The time to read a caption is a glance at its screen, and its letters at the pace of subtitles."""
 UNNAMED: Final = r"bookmark \d+"
 """Default names of bookmarks without a caption."""
-_WRITTEN_FOR: Final = "Written for "
-"""Begins a caption that was copied from a run under another protocol."""
 _TIME: Final = attrgetter("time_us")
 
 
@@ -50,17 +48,6 @@ def is_caption(bookmark: Bookmark) -> bool:
 def hide_notes(bookmarks: Iterable[Bookmark]) -> list[Bookmark]:
     """Return bookmarks for an audience. Earlier releases kept a lesson's record in the note, which has to stay."""
     return [bookmark if read_record(bookmark) else replace(bookmark, note="") for bookmark in bookmarks]
-
-
-def attribute_captions(bookmarks: Iterable[Bookmark], protocol: str) -> list[Bookmark]:
-    """Return bookmarks for a run under another protocol, where what their captions describe may not happen."""
-
-    def attribute(bookmark: Bookmark) -> Bookmark:
-        if not (is_caption(bookmark) and _is_authored(bookmark)) or bookmark.name.startswith(_WRITTEN_FOR):
-            return bookmark
-        return replace(bookmark, name=f"{_WRITTEN_FOR}{protocol}: {bookmark.name}")
-
-    return [*map(attribute, bookmarks)]
 
 
 def list_slides(session: Session) -> list[Bookmark]:

@@ -15,7 +15,7 @@ from app.run.futures.payment_comparison import RunCourse, compare_runs
 from app.run.futures.switching import ProtocolSwitch
 from app.run.new_run import set_protocol, warn_of_memory
 from app.run.payments.signing import sign
-from app.run.protocols.presentation import find_presentation, get_presentation, rank_protocols
+from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.run.session import Session
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TALL_ROWS, Dialog, Form
@@ -26,7 +26,6 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import unlock
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.timeline.race import Race
-from app.timeline.slides import attribute_captions
 from chain.errors import ChainroomError, describe_error
 from chain.ledger.transaction import SignedTransaction
 from chain.scenario import Scenario
@@ -116,7 +115,7 @@ async def replay_under(app: WalletProgram, protocol: str, *, is_tour: bool = Fal
     app.action_go(app.get_view_name())  # open pages show blocks of this run
     other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
     other.tag = session.tag.derive(branched_us=session.now_us, is_switched=True)
-    other.bookmarks.replace_all(attribute_captions(session.bookmarks, get_presentation(app.world).title))
+    other.bookmarks.replace_all(session.bookmarks)
     if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
         other.own_from = 0
     other.go_live()

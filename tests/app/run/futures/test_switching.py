@@ -206,7 +206,7 @@ async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, 
         app.payments.submit(app.payments.sign(app.payments.prepare(account, Transfer(FRIEND, COIN))))
         app.wallets.lock()
         app.start(replay_under, app, "raft")
-        await app.wait_until(lambda: "must be signed again" in app.get_text())
+        await app.wait_until(lambda: "Fees are higher" in app.get_text())
         await pilot.pause()
         await pilot.press(*PASSWORD, "enter")
         await app.wait_until(lambda: "1 transaction signed again" in app.get_text())

@@ -119,8 +119,7 @@ async def test_captions_under_another_protocol_say_which_one_they_were_written_f
             await player.press(*in_menu("Try another consensus"), *protocol, "enter")
             await player.see(f"Go on with {protocol}")
             await player.press("enter")
-            assert list_slides(player.session)[0].name == "Written for Proof of Work: On chain"
-        await present(player)
+            await player.see("Written for Proof of Work: On chain")
         assert list_slides(player.session)[0].name == "On chain"
 
 

@@ -169,7 +169,7 @@ async def test_the_menu_restores_a_phrase_from_another_wallet_program(home: Path
         for name, text in (("password", PASSWORD), ("again", PASSWORD), ("path", "m/44'/501'/0")):
             dialog.query_one(f"#{name}", Input).value = text
         dialog.form.main.press()
-        await player.see("derivation path level 3 '0'")
+        await player.see("derivation path level 3 can't be 0")
         assert dialog.query_one("#password", Input).value == PASSWORD, "nothing has to be typed again"
         dialog.query_one("#path", Input).value = "m/44'/501'"
         dialog.form.main.press()
