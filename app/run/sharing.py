@@ -15,6 +15,7 @@ from urllib.parse import parse_qsl, unquote
 
 import msgspec
 
+from app.base.commands import name_key
 from app.base.storage.installation import name_command
 from app.base.storage.paths import get_shipped_scenarios
 from app.run.snapshots.run_cache import iter_cached
@@ -139,7 +140,7 @@ def write_line(simulation: Simulation, at_us: TimeUs, *, is_story: bool = False)
     longest = LONGEST_WITH_SOURCES if has_sources or simulation.scenario.kind == "lesson" else LONGEST
     if len(line) > longest or len(data) > MAX_BYTES:
         allowed = "short enough for a line; ctrl+s saves it as a file"
-        sentence = "This run is too long to be shared as a line. Press ctrl+s to save it as a file."
+        sentence = f"This run is too long to be shared as a line. Press {name_key('run.save')} to save it as a file."
         raise InvalidInput("moment", "a run with too many commands", allowed, sentence=sentence)
     return line
 
