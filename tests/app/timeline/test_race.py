@@ -262,7 +262,7 @@ def test_a_payment_is_followed_until_the_scenario_heals_the_cut():
 
 def test_a_race_over_a_long_fault_says_how_far_it_looked():
     run, _ = pay_during("proof-of-work", 4, ["stop n05 for 1d"])
-    assert re.search(r"The forecast ends after \d+ min.*, before the fault does\.$", race(run).conclusion)
+    assert re.search(r"The forecast ends after \d+ min.*, while the fault is still active\.$", race(run).conclusion)
     assert next(filter(None, compare_runs(run))).endswith(" ahead")
 
 

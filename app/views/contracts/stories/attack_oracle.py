@@ -21,7 +21,7 @@ ATTACKS: Final = (
             "During the flash loan the market reads the price of gold, and the pool now quotes 25 times the old price."
         ),
         due_us=ROBBED_US,
-        repair="Repaired in average_oracle.vy: `self.average` spans minutes, unlike a spot price.",
+        repair="Repaired in average_oracle.vy: `self.average` over minutes, not a spot price.",
     ),
     Exploit(
         title="the average holds",

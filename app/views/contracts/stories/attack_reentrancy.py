@@ -29,7 +29,7 @@ ATTACKS: Final = (
         stop=Breakpoint("naive_vault", "withdraw", "raw_call(msg.sender", 1),
         clue="The thief withdraws again before the first withdrawal has updated the balance.",
         due_us=ROBBED_US,
-        repair="Repaired in fixed_vault.vy: `self.balances[msg.sender] = 0` runs before the call.",
+        repair="Repaired in fixed_vault.vy: `self.balances[msg.sender] = 0` before the call.",
     ),
     Exploit(
         title="the repaired bank holds",

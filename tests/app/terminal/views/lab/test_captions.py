@@ -123,5 +123,8 @@ def test_the_last_fault_may_come_from_a_nodes_page():
     for command in (c.StopNode(1), c.StopNode(2), c.StartNode(2)):
         run.submit(command)
         run.run_until(run.now_us + 100 * SECOND)
-    assert "Switch off n02. It ended at 00:03:20. The chain halted." in measure_fault(run.world, run.now_us).text
+    assert (
+        "Switch off n02. It ended at 00:03:20. Already in force when it began: Switch off n01. The chain halted."
+        in measure_fault(run.world, run.now_us).text
+    )
     assert "Switch off n01. Measured" in measure_fault(run.world, 90 * SECOND).text
