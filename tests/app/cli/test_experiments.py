@@ -142,7 +142,7 @@ def test_the_key_on_the_axis_does_not_split_the_curves(
     assert chainroom(*sweep, *options.split()).exit_code == 0
     assert count_points(svg) == curves
     drawn = {text: float(y) for y, text in re.findall(r'<text [^>]*? y="([\d.]+)"[^>]*>([^<]*)<', svg.read_text())}
-    assert {*texts, "Means of 2 seeds, with their 95 % intervals."} <= drawn.keys()
+    assert {*texts, "Means over 2 seeds, with their 95 % intervals."} <= drawn.keys()
     legend = [y for text, y in drawn.items() if " = " in text]
     assert len(legend) == (len(curves) if len(curves) > 1 else 0)
     assert all(y > HEIGHT for y in legend)
@@ -228,9 +228,9 @@ def test_continues_a_table_that_was_saved_again(
         (lambda _: b"\n", "one from the same sweep"),
         (lambda _: bytes(range(256)) * 1000, "one from the same sweep"),
         (lambda _: b"x" * 200_000, "one from the same sweep"),
-        (lambda table: table.replace(b",", b";").replace(b".", b","), "has changed its row 2"),
-        (lambda table: table.replace(b",60.0,", b",60,"), "has changed its row 2"),
-        (lambda table: table + b"mean,7\n", "has changed its row 3"),
+        (lambda table: table.replace(b",", b";").replace(b".", b","), "has changed row 2"),
+        (lambda table: table.replace(b",60.0,", b",60,"), "has changed row 2"),
+        (lambda table: table + b"mean,7\n", "has changed row 3"),
     ],
     ids=["one line", "blank", "binary", "long cell", "decimal commas", "rounded", "added row"],
 )
