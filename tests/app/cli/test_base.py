@@ -66,7 +66,7 @@ print(*(name for name in sys.modules if name.startswith("app.cli.")))
 """
     for group in ("saves", "lesson", "scenario", "lab"):
         modules = run_python("-c", program, group, "--help").stdout.split()
-        assert {*modules} - {"app.cli.completion", "app.cli.secrets"} == {
+        assert {*modules} - {"app.cli.completion", "app.cli.secrets", "app.cli.streams"} == {
             f"app.cli.{name}" for name in ("base", "failures", "root", "root_group", "scenario_options", group)
         }
 
