@@ -148,15 +148,15 @@ class Audience(ChainroomApp):
 
     def submit(self, command: Command) -> bool:
         """Reject the command: the run belongs to another program."""
-        self.show_notice("This terminal only watches. Use the other terminal to change the run.")
+        self.show_notice("This terminal is view-only. Use the other terminal to change the run.")
         return False
 
     def open_run(self, source: Source) -> None:
         """Opening another run would end this one."""
         self.show_notice(
-            "This terminal follows another program. To open a run of your own, quit with q first.", "warning"
+            "This terminal is following another program. To open your own run, press q to quit first.", "warning"
         )
 
     async def branch(self) -> None:
         """Branching isn't possible either."""
-        self.show_notice("This terminal only watches. Use the other terminal to change the run.")
+        self.show_notice("This terminal is view-only. Use the other terminal to change the run.")

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 SLOW_WORK = 5_000
 """From so much work on (``measure_work``), a snapshot would hold up a frame, and a thread takes it."""
 SAVING: Final = WorkView("Saving the run", escape="save without the cache", state="saving")
-CACHING: Final = WorkView("Keeping this moment for next time", escape="skip", state="saving")
+CACHING: Final = WorkView("Saving your place for next time", escape="skip", state="saving")
 
 
 async def _save_once(session: Session, write: Callable[[SaveDocument], str], wait: Wait | None) -> str:
@@ -161,7 +161,7 @@ class Autosave:
         problem = await self._save(keep_future)
         if problem and session is not None:
             self.unsaved.append(session)
-            self._app.show_notice(f"This future is only kept until you quit: {problem}", "warning")
+            self._app.show_notice(f"This future will be lost when you quit: {problem}", "warning")
             await self.end_journal()
 
     async def _save(self, write: Callable[[Saves, SaveDocument], str]) -> str:

@@ -227,7 +227,7 @@ class Clock:
         if failure is None or failure is self._reported_failure:
             return
         self._reported_failure = failure
-        advice = "The clock is paused just before the error, and your run is intact."
+        advice = "The run has been paused just before the error, and nothing was lost."
         purpose = "" if describe_file_error(failure.error) else ", for a bug report"
         offer = f"Press {describe_way(self._app, 'run.share')} to copy a line that reproduces the error{purpose}."
         message = f"{to_sentence(failure.describe())} {advice} {offer}"

@@ -57,7 +57,7 @@ class DebugApp(ChainroomApp):
             if artifact is None:
                 lines.append("No source: the build output in the node's folder doesn't include this contract.")
             elif not artifact.source:
-                lines.append(f"No source: the files that {artifact.name} was built from are missing or have changed.")
+                lines.append(f"No source: the files used to build {artifact.name} are missing or have changed.")
         return "\n".join(filter(None, lines))
 
     def pop_screen(self) -> Any:

@@ -96,6 +96,6 @@ class FirstRun:
             raise Cancelled
         offer = ""
         if time.monotonic() - began_s >= OFFER_AFTER_S:
-            offer = f"\n\nPress {name_key('run.new')} to begin a new run instead. This one stays saved."
+            offer = f"\n\nPress {name_key('run.new')} to start a new run instead. This run will stay saved."
         self._is_new_offered = bool(offer)  # before it is shown, because the answer may come at once
         self.app.call_from_thread(home.show_progress, "resuming your last run", percent, offer)

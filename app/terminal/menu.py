@@ -48,7 +48,7 @@ SUMMARY_CELLS: Final = 130
 """Room for the titles in a group, below the list."""
 MOVING_ON: Final = ("go.panel", "go.focus")
 """Commands that move within a page. They are listed with its own."""
-NO_ACCOUNT: Final = "You have no account yet. Get coins, or make a wallet."
+NO_ACCOUNT: Final = "You don't have an account yet. Get some coins or create a wallet."
 NO_MINING: Final = "Under this protocol, a node can't choose when it makes a block."
 IN_OTHER_VIEW: Final = 0.85
 """The weight in a search of a command that leads to another view."""

@@ -82,7 +82,7 @@ def _explain_permitting(now: Situation) -> str:
 
 
 def _explain_exporting(now: Situation) -> str:
-    return "" if cast("AccessPage", now.screen).has_anchors else "There is no anchor yet."
+    return "" if cast("AccessPage", now.screen).has_anchors else "No block has been anchored yet."
 
 
 def _explain_mining(now: Situation) -> str:

@@ -193,7 +193,7 @@ class Joined(Audience):
         end = min(len(ours), len(self._theirs))
         if ours[self._compared : end] != self._theirs[self._compared : end]:
             self.show_notice(
-                "This terminal and the server have computed different runs. Leave with q, and join again.", "error"
+                "This terminal and the server have computed different runs. Press q to quit, then join again.", "error"
             )
             end = sys.maxsize  # once is enough
         self._compared = max(self._compared, end)
@@ -210,7 +210,7 @@ class Joined(Audience):
         """Send a command to the server."""
         if get_node(command) not in (-1, self.own_node):
             self.show_notice(
-                f"You run only {name_node(self.world, self.own_node)}. Select that node on the map.", "warning"
+                f"You can only control {name_node(self.world, self.own_node)}. Select that node on the map.", "warning"
             )
             return False
         return super(Audience, self).submit(command)

@@ -99,7 +99,7 @@ def _offer_new_class(app: "Program", problem: str) -> None:
         await _serve(app, await run_beside(build_network, 0))
 
     lead = f"{problem} Stop the class there to continue it here. You can also start another class in a new network."
-    form = Form("This class is open already", lead, button="Begin another class")
+    form = Form("This class is already open", lead, button="Begin another class")
     app.push_screen(Dialog(form), lambda is_wanted: app.start(begin) if is_wanted else None)
 
 
@@ -235,7 +235,9 @@ class _SessionLink:
         try:
             larger = await room.enlarge(opened)
         except ChainroomError:
-            self._reject(opened, "This run has too few nodes for your class, which is on hold in its own network.")
+            self._reject(
+                opened, "This run has too few nodes for your class, so the class is on hold in its own network."
+            )
             return
         if self._app.session is not opened:
             return
@@ -288,7 +290,8 @@ class _SessionLink:
 def _build_move_question(*, is_earlier: bool) -> Form:
     if is_earlier:
         lead = (
-            "The class has a newer network. If the class continues in this run, its newer payments will be left behind."
+            "A newer version of this class's network exists. "
+            "If the class continues in this run, its newer payments will be left behind."
         )
         return Form("Take the class back?", lead, button="Go back", way_back="esc keep the newer network")
     lead = (

@@ -194,7 +194,7 @@ async def test_a_desktop_visitor_explores_pays_and_joins_a_class(
     await page.reload()
     await see(page, "Proof of Work")
     await press(page, "3")
-    await see(page, "You have no wallet yet")
+    await see(page, "You don't have a wallet yet")
     async with wait_for("the payment in the run"):
         assert await page.workers[0].evaluate(f"python.runPython({LOG!r})") == 2
 

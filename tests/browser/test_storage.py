@@ -161,13 +161,13 @@ async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any
         keep = "async (at) => (await caches.open(`chainroom-${at}`)).put(`${at}chainroom-0/memory`, new Response(''))"
         await page.evaluate(keep, folder)
     await page.goto(f"{site}{WALLET_VIEW}")
-    await see(page, "You have no wallet yet")
+    await see(page, "You don't have a wallet yet")
     assert await page.evaluate("window.hasAsked")
     await poll(lambda: page.evaluate("async () => !(await caches.has('chainroom-/try/'))"))
 
     await page.workers[0].evaluate(FILL_DISK)
     await make_wallet(page)
-    await see(page, "Your keys are not saved")
+    await see(page, "Your keys have not been saved")
     await expect(page.locator("#unsaved")).to_contain_text("no room")
     await press(page, "Enter")
     await see(page, "Not saved: changes will be lost")
@@ -185,7 +185,7 @@ async def test_a_tab_whose_storage_is_cleared_warns_exports_and_stores_its_files
 ):
     server = serve()
     await desktop.goto(f"{server.url}/try/{WALLET_VIEW}")
-    await see(desktop, "You have no wallet yet")
+    await see(desktop, "You don't have a wallet yet")
     await run_python(desktop, "open('/home/chainroom/a.txt', 'w').write('my homework')")
     await wait_until_kept(desktop, "my homework")
     [worker] = desktop.workers

@@ -88,12 +88,15 @@ def _build_class_note(app: Program) -> Content | None:
         return None
     title = (lesson.title, "bold $primary")
     if session.replay is not None or session.is_copy:
-        return _join([title, ("This is a class's run of the lesson, in which each student does the steps.", PROSE)])
+        return _join([title, ("This run belongs to a class, where each student does the lesson's steps.", PROSE)])
     return _join(
         [
             title,
-            ("A class takes this lesson, and each student does its steps. You lead it from your page.", PROSE),
-            (f"For its link, press {describe_way(app, 'run.serve')}.", "bold"),
+            (
+                "Your class is taking this lesson, and each student does the steps. Lead it from the teacher's page.",
+                PROSE,
+            ),
+            (f"To get the link, press {describe_way(app, 'run.serve')}.", "bold"),
             (f"{OWN}  leave the lesson", OFFER),
         ]
     )
@@ -303,9 +306,9 @@ def describe_hand_in(attempt: Attempt, folder: Path) -> list[Part]:
     if not IS_POSSIBLE:  # the files of a browser tab are out of the student's reach
         return [("Press “Hand in” in the bar above.", "bold")]
     if not attempt.is_saved:
-        return [("Not saved yet. Keep the program open: it tries again.", "bold $error")]
+        return [("Not saved yet. Keep chainroom open while it retries.", "bold $error")]
     if attempt.lesson_set is not None:
-        return [("You hand in all your lessons together, from their list.", "bold")]
+        return [("Hand in all your lessons together from the lesson list.", "bold")]
     file = folder / f"{attempt.name or get_save_name(session.simulation)}.json"
     if not (attempt.name or file.exists()):  # a replay from somewhere else
         return []

@@ -39,13 +39,13 @@ from chain.units import SECOND
 
 JUST_BEGUN_US: Final = 5 * SECOND
 """Within this time after a step began, "Undo" returns to the previous one."""
-ONLY_WATCHING: Final = "This terminal only watches. Use the other one to go on."
+ONLY_WATCHING: Final = "This terminal is view-only. Use the other terminal to continue."
 SET_LIST: Final = "course.set_list"
-STORY: Final = Choice("story", "The story", "Read how the lesson began.")
+STORY: Final = Choice("story", "The story", "Read the lesson's introduction again.")
 OTHERS: Final = (
     Choice("close", "Close the lesson", "Return to your own network."),
-    Choice("stay", "Stay in its network", "Hide the lesson, and look around."),
-    Choice("notes", "Notes for the teacher", "They give the answers away."),
+    Choice("stay", "Stay in its network", "Hide the lesson and look around."),
+    Choice("notes", "Notes for the teacher", "The notes reveal the answers."),
 )
 
 
@@ -116,7 +116,7 @@ async def press_button(app: Program) -> None:
     elif attempt.progress.is_done or attempt.stage == "guess":
         ask_lesson(app)
     elif session.replay is not None:
-        app.show_notice("This is a replay. Branch off it to take over the lesson.")
+        app.show_notice("This is a replay. Create a branch to continue the lesson yourself.")
     elif session.is_copy and session.send is None:
         app.show_notice(ONLY_WATCHING)
     elif describe_step(attempt, len(attempt.progress.reached)).lead == "teacher":
@@ -370,15 +370,15 @@ def show_notes(app: Program) -> None:
     """Show the teacher's notes on this lesson, and what comes next."""
     attempt = get_attempt(app.run_shown)
     if attempt is None or attempt.lesson.is_task:
-        app.show_notice(f"Notes belong to a lesson. Press {name_key('go.lesson')} to begin one.")
+        app.show_notice(f"Notes are only available during a lesson. Press {name_key('go.lesson')} to start one.")
         return
     progress = attempt.progress
     if attempt.is_sealed:
-        app.show_notice("The notes give the answers away, so an assigned exam has none.")
+        app.show_notice("The notes aren't available in an assigned exam because they reveal the answers.")
         return
     is_marked = attempt.lesson.is_exam or get_student(attempt.session.simulation)
     if is_marked and progress.has_points and not attempt.is_complete:
-        app.show_notice("The notes give the answers away, so they open once you have finished.")
+        app.show_notice("The notes reveal the answers, so you can only read them after you finish.")
         return
     ahead = []
     if not progress.is_done:

@@ -239,7 +239,7 @@ class PlaygroundScreen(Screen[None]):
         values = self._get_values()
         changes = act(self._playground.key, key, values, self._wanted.roll)
         if changes.get("entropy") == values.get("entropy", ""):
-            self.app.show_notice("In a lesson, your dice always fall the same way, so that your answer can be checked.")
+            self.app.show_notice("In a lesson, the dice rolls are always the same so that your answer can be checked.")
         for box, value in changes.items():
             self.query_one(f"#play-box-{box}", Input).value = value
 

@@ -19,7 +19,7 @@ from app.terminal.shell.forms import Dialog, Field, Form
 from app.terminal.widgets.filtering_list import FilteringList
 from app.terminal.widgets.keys import bind
 
-GUESS_NOTE: Final = "You will see at the end whether your guess is right."
+GUESS_NOTE: Final = "You will find out at the end whether you guessed correctly."
 REVIEW_NOTE: Final = "You can answer only once."
 
 

@@ -91,7 +91,7 @@ def _iter_rows(view: SetView) -> Iterator[Choice]:
 
 def _iter_offers(view: SetView, student: str) -> Iterator[Choice]:
     if student and IS_POSSIBLE:  # a browser tab has a button for it
-        note = "Write one file with all that you have done."
+        note = "Save all your work in one file."
         yield Choice("hand-in", "Hand in unfinished" if view.next else "Hand in", note, view.is_begun)
     yield Choice("course", "The whole course")
     if view.can_retake:

@@ -113,12 +113,12 @@ class LessonScreen(RunScreen, inherit_bindings=False):
     LessonScreen.-story FigureView { height: 1; margin-top: 1; }
     """
     BINDINGS = [
-        bind("escape", "back", "lesson.program", "Look at the network and the rest of the program"),
+        bind("escape", "back", "lesson.program", "Explore the network and the other screens"),
         bind(f"{HELP_KEY},{TYPING_HELP_KEY}", "help", "lesson.help", "Hints, Show me, undo, and other lessons"),
         bind(BUTTON_KEY, "go_on", "lesson.button", "Press the lesson's button"),
         bind(OWN.key, OWN.action, "lesson.own", OWN.title),
-        bind("down,pagedown", "read(1)", "lesson.down", "Scroll a long text down"),
-        bind("up,pageup", "read(-1)", "lesson.up", "Scroll a long text up"),
+        bind("down,pagedown", "read(1)", "lesson.down", "Scroll the text down"),
+        bind("up,pageup", "read(-1)", "lesson.up", "Scroll the text up"),
     ]
 
     def __init__(self) -> None:

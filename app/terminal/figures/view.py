@@ -44,7 +44,7 @@ class FigureView(CanvasWidget):
     DEFAULT_CSS = "FigureView { height: 1fr; }"
     ALLOW_SELECT = False
     BINDINGS = [
-        bind("enter", "enter", "figure.pick", "Pick this part, or press the button"),
+        bind("enter", "enter", "figure.pick", "Select this part, or press the button"),
         bind("tab", "tab(1)", "figure.next", "Next part or button"),
         bind("shift+tab", "tab(-1)", "figure.previous", "Previous part or button"),
     ]

@@ -280,7 +280,7 @@ class TextDialog(Dialog):
 
 
 def build_save_dialog(
-    file_name: str, text: str | Callable[[], str], message: str = "The file is saved as {}.", lead: str = ""
+    file_name: str, text: str | Callable[[], str], message: str = "The file was saved as {}.", lead: str = ""
 ) -> Dialog:
     """Return a dialog that writes a text to a new file, and tells its path. A function returns the text then."""
 

@@ -35,7 +35,7 @@ ABOUT = {
         "one is a payment. A ring marks a newly found block, and ✕ a cut link. To look up a term, close this help, "
         f"then press {name_key('app.glossary')}."
     ),
-    "NetworkView": "This screen shows where the nodes are, what travels between them, and what one node sees.",
+    "NetworkView": "This screen shows the nodes, the messages between them, and the selected node's view.",
     "NodePanel": "This panel shows one node's head, hash rate, mempool, peers, rewards and latest events.",
     "LiveStrip": (
         "The chain grows to the right. A dot is a transaction, and ◆ marks one of yours. ★ marks a block that you have "
@@ -46,18 +46,18 @@ ABOUT = {
         "These are the playback controls. Every screen shows the run at the timeline's cursor. Marks: ◇ fork, ✕ "
         "fault, ▲ change, ⚑ bookmark."
     ),
-    "NodePage": "See everything this node knows, and control the node.",
+    "NodePage": "Inspect and control this node.",
     "CreateWallet": "Create a wallet by writing down its recovery phrase and choosing a password.",
     "RestoreWallet": "Restore a wallet from its recovery phrase.",
-    "AccountDialog": "Add an account of your own, or an address to watch.",
+    "AccountDialog": "Add a new account or a watch-only address.",
     "ContactDialog": "Save a name for an address.",
     "RecipientDialog": "Choose a recipient from your address book, your own accounts or the people in the run.",
     "ReviewDialog": "Check the full details of what you are about to sign.",
     "UnlockDialog": "Enter your password to unlock the wallet.",
     "ProposalDialog": "This payment needs several signatures. You can see who has signed so far.",
-    "TextDialog": "Read, copy or fill in the text.",
+    "TextDialog": "You can read, copy or enter text here.",
     "CourseMap": "These are the units of the course. Type to search all lessons.",
-    "GuessDialog": "Choose an answer to this question from the lesson or your teacher.",
+    "GuessDialog": "The lesson or your teacher has asked a question. Choose an answer.",
     "Dialog": "Answer or close this dialog to return to the page.",
     "FirstRunScreen": "To get started, take the tour, open a lesson or look around.",
     "rights": (

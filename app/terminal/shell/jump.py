@@ -34,7 +34,7 @@ class JumpScreen(Modal[Jump]):
             label = Static(letter, markup=False)
             label.styles.offset = offset
             yield label
-        yield Static("Press one of the letters to go there.", id="jump-note", markup=False)
+        yield Static("Press a letter to jump to that item.", id="jump-note", markup=False)
 
     def on_key(self, event: events.Key) -> None:
         """Jump to the target of the key."""

@@ -32,7 +32,7 @@ DIGITS: Final = "123456789"
 MAX_FOUND: Final = 30
 WORD_LETTERS: Final = 3
 """A shorter search finds only commands."""
-NOTHING_FOUND: Final = "Nothing found. Try other words, or type “manual” and search there."
+NOTHING_FOUND: Final = "Nothing found. Try other words, or type “manual” to search the manual."
 
 
 class MenuEntry(NamedTuple):

@@ -48,5 +48,5 @@ async def adopt(app: Program) -> None:
         session.replay = None
         session.is_playing = True
     session.tag.is_visit = False
-    app.show_notice(f"This is your own network now. It runs under {get_presentation(app.world).title}.")
+    app.show_notice(f"This is now your own network. It uses {get_presentation(app.world).title}.")
     await app.write_journal()

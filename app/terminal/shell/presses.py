@@ -24,7 +24,7 @@ QUIT, *_ = get_command("app.quit").key.split(",")
 DROPPED: Final = {
     "enter": "You pressed enter too soon. Wait a moment, then press it again.",
     "click": "You clicked too soon. Wait a moment, then click again.",
-    QUIT: f"You typed {QUIT} in the middle of a word, so chainroom didn't quit.",
+    QUIT: f"chainroom didn't quit because {QUIT} was typed as part of a word.",
     "held": "Your key presses were ignored because the run is still opening.",
     "alphabet": "Shortcuts use Latin letters. Switch your keyboard to English, or use the arrows and f10.",
 }

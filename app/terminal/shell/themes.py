@@ -120,14 +120,16 @@ def parse_theme(text: str, file_name: str = "theme") -> Theme:
         theme = reader.convert(reader.parse(), ThemeFile)
         with reader.at("name"):
             if theme.name in BUILTIN_THEMES:
-                reader.refuse("name", "one of Textual's own themes has this name")
+                reader.refuse("name", "a built-in Textual theme already has this name")
         for key in _COLOUR_KEYS:
             with reader.at(key):
                 _check_colour(key, getattr(theme, key))
         for name, value in theme.variables.items():
             with reader.at(key := join_key("variables", name)):
                 if not _VARIABLE.fullmatch(name):
-                    reader.refuse(key, "a name has up to 60 lower-case letters, digits and dashes, and a letter first")
+                    reader.refuse(
+                        key, "a name must start with a letter and have at most 60 lower-case letters, digits and dashes"
+                    )
                 if name in OWN_VARIABLES:
                     _check_colour(key, value)
     return Theme(**{key: value for key, value in msgspec.structs.asdict(theme).items() if value is not None})

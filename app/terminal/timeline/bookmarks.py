@@ -58,10 +58,10 @@ def ask_moment(app: WalletProgram) -> None:
     ]
     if not choices:
         app.show_notice(
-            f"There are no marked moments yet. Press {describe_way(app, 'run.bookmark')} to set a bookmark."
+            f"Nothing is marked on the timeline yet. Press {describe_way(app, 'run.bookmark')} to add a bookmark."
         )
         return
-    hint = "type to search, such as: fork, payment, bookmark"
+    hint = "type to search, for example: fork, payment, bookmark"
     dialog = ChoiceDialog("Go to", choices, hint=hint)
     app.push_screen(dialog, lambda key: _go(app, moments[int(key)]) if key else None)
 

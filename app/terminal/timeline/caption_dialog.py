@@ -22,7 +22,7 @@ NOTE_LETTERS: Final = 1000
 NEW: Final = (
     "Your caption will be shown with the current screen and selection. Press esc to add a bookmark without a caption."
 )
-NO_SCREEN: Final = "A caption can't reopen this page, so it will appear on whichever screen is open."
+NO_SCREEN: Final = "Captions can't be linked to this page, so yours will appear on whichever screen is open."
 
 
 def ask_caption(app: WalletProgram) -> None:
@@ -39,9 +39,9 @@ def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, at_
     def keep() -> None:
         original = session.tag.save.identity
         if session.bookmarks != before and not app.is_following and (name := keep_captions(app.saves, session)):
-            notice = f"The change is saved in {name}."
+            notice = f"Your change was saved in {name}."
             if session.tag.save.identity != original:
-                notice += " That is a new copy among your saves, and the original is unchanged."
+                notice += " This is a new copy in your saves; the original is unchanged."
             app.show_notice(notice, is_answer=True)
             start_worker(app, app.write_journal)  # at once, or after a crash the run would not know its save
 

@@ -170,7 +170,7 @@ async def enlarge_blocks(app: Program) -> None:
     world = session.simulation.world
     scenario = session.simulation.scenario
     if not isinstance(scenario, Scenario):
-        sentence = "This works only in a run that was created from a scenario."
+        sentence = "This only works in a run that was started from a scenario."
         raise InvalidScenario("run", "this one", "a run created from a scenario", sentence=sentence)
     interval_us = world.now_us // world.get_canonical().height if world.get_canonical().height else 10 * SECOND
     until_us = TimeUs(min(DAY, SIZE_BLOCKS * interval_us))

@@ -261,7 +261,7 @@ class TourGuide:
             self._app.open_run(Source("save", name))
         else:
             self._remember("story", "")
-            raise ChainroomError(f"The save “{name}” no longer exists, so the tour continues with this run.")
+            raise ChainroomError(f"The save “{name}” no longer exists, so the tour will continue with this run.")
 
     async def _finish(self) -> None:
         """Share the story, return to the run in which it was made, and offer to keep a throwaway key."""
@@ -286,7 +286,7 @@ class TourGuide:
         if step in (Step.PAY_AGAIN, Step.AWAIT_BLOCK, Step.AWAIT_LEAD, Step.HEAL):
             session.go_live()
             if app.attempt(lambda: heal(session)):
-                message = "You have left the tour, and the network is reconnected."
+                message = "You have left the tour, and the network has been reconnected."
         app.show_notice(message)
         app.show()
 

@@ -39,9 +39,9 @@ def _list_stages(app: WalletProgram, account: WalletAccount, phrase: Secret[str]
     private_key = Secret(key.private_key.reveal().hex())
     return [
         _Stage(f"{len(bits)} random bits", "that nobody can guess", Secret(bits), is_secret=True),
-        _Stage("Private key", "hashed from the bits; it signs", private_key, is_secret=True),
-        _Stage("Public key", "derived from that; it checks signatures", Secret(key.public_key.hex()), is_secret=False),
-        _Stage("Address", "hashed from that; others pay to it", Secret(account.address_text), is_secret=False),
+        _Stage("Private key", "hashed from the bits; signs payments", private_key, is_secret=True),
+        _Stage("Public key", "derived from that; checks signatures", Secret(key.public_key.hex()), is_secret=False),
+        _Stage("Address", "hashed from that; receives payments", Secret(account.address_text), is_secret=False),
     ]
 
 

@@ -149,7 +149,7 @@ def _check(scenario: Scenario, key: str, values: Values) -> None:
     except InvalidScenario as error:
         if key != NODES or error.thing == NODES:
             raise
-        raise ChainroomError(f"this scenario needs more nodes; for fewer, choose {DEFAULT}") from error
+        raise ChainroomError(f"this scenario needs more nodes; for a smaller network, choose {DEFAULT}") from error
 
 
 def _read(key: str, text: str) -> str:

@@ -91,7 +91,7 @@ async def compare_future(app: WalletProgram, key: str) -> None:
         *compare(futures),
         *balances.rest,
     ]
-    lead = f"The other one is “{name_run(other)}”. {lead}"
+    lead = f"The other future is “{name_run(other)}”. {lead}"
     app.push_screen(TextDialog("Two futures", lead, _format_table(rows), file_name="futures.txt"))
 
 

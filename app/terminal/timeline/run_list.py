@@ -408,7 +408,7 @@ class OpenDialog(ChoiceDialog):
                 if has_suffix(path.name, ".txt") and is_line(content := read_text(text)):
                     text = content
         if is_line(text):
-            return [Choice(f"moment/{text.strip()}", "the moment you pasted", "Recreate this moment and verify it.")]
+            return [Choice(f"moment/{text.strip()}", "the moment you pasted", "Recreate and verify this moment.")]
         lines = super().find(text)
         if self._is_searching:
             lines.sort(key=lambda line: self._rank_match(line, text.strip()), reverse=True)
@@ -432,7 +432,7 @@ def _label(button: FormButton, with_keys: Sequence[FormButton]) -> str:
 
 def _describe_file(path: Path, typed: str) -> Choice:
     if holds_scenario(path):
-        return Choice(f"{_SCENARIO_FILE}/{typed}", "the scenario in this file", "Start a new run of this scenario.")
+        return Choice(f"{_SCENARIO_FILE}/{typed}", "the scenario in this file", "Start a new run from this scenario.")
     return Choice(f"{FILE}/{typed}", "the run in this file", "Open this file and replay it.")
 
 

@@ -69,7 +69,7 @@ class SlideShow:
             step_back(session)
         elif not step_on(session) and not (app.is_presenting and session.bookmarks.slide):  # then the bar says it
             way = describe_way(app, "run.start")
-            app.show_notice(f"There is no later caption. Press {way} to begin again.", lasts_s=HINT_S)
+            app.show_notice(f"There are no more captions. Press {way} to start again.", lasts_s=HINT_S)
         app.follow_captions(is_asked=True)
         app.show()
 
@@ -78,7 +78,7 @@ class SlideShow:
         app = self._app
         session = app.run_shown
         if app.is_following:
-            text = "This terminal follows another program. Step through the captions in that program."
+            text = "This terminal is following another program. Step through the captions in that program."
         elif session.is_lesson and session.replay is None:
             text = f"This is a lesson. Press {describe_way(app, 'go.answer')} to carry out the current step."
         else:

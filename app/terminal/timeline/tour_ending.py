@@ -41,7 +41,7 @@ def describe_ending(app: WalletProgram) -> str:
     sentences = [f"The tour is over, and you are in “{name_run(session)}”."]
     futures = (row for row in listed.rows if row.run and row.run.tag.parent == session.tag.id)
     if rival := next((row for row in futures if row.run and row.run.tag.is_switched), None):
-        sentences.append(f"To open the run “{rival.name}”, press {describe_way(app, 'run.futures')}.")
+        sentences.append(f"To switch to “{rival.name}”, press {describe_way(app, 'run.futures')}.")
     if session.tag.is_visit:
         sentences.append(f"Press {describe_way(app, 'run.own')} to return to your network.")
     return " ".join(sentences)

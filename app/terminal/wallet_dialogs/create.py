@@ -25,7 +25,7 @@ async def _describe_storage() -> str:
         return "Your keys are encrypted and stored on this device."
     await PERSISTENCE.flush()
     if PERSISTENCE.problem:
-        return f"Your keys are not saved: {PERSISTENCE.problem}"
+        return f"Your keys have not been saved: {PERSISTENCE.problem}"
     return (
         "Your keys are encrypted and stored in this browser. The browser may clear its storage, "
         "so keep your recovery phrase."
@@ -126,7 +126,7 @@ class CreateWallet(Dialog):
             f"{round(self._wallets.keystore.auto_lock_s / 60)} minutes of inactivity. Others on a simulated network "
             "can pay you at this address:\n\n",
             (write_account(account, self.app.ledger), "$accent"),
-            "\n\nTo begin with, you get 100 simulated coins (CR). Only practice networks give coins away."
+            "\n\nYou will get 100 simulated coins (CR) to start with. Only practice networks give coins away."
             if self._kept is None
             else "\n\nThe account keeps its coins and payments.",
         )

@@ -104,7 +104,7 @@ class ContactDialog(Dialog):
         if label:
             title = "Edit a contact"
         elif address:
-            title = "Name the address of this payment"
+            title = "Add a name for this address"
         else:
             title = "Add a contact"
         super().__init__(
@@ -133,7 +133,7 @@ class ContactDialog(Dialog):
         lead = (
             f"You already have a contact called “{other.label}”, with the address\n"
             f"{write_address(other.address, self.app.ledger)}\n\n"
-            f"If you keep both, this one is saved as “{free}”. Replacing the existing contact deletes it."
+            f"If you keep both, the new one will be saved as “{free}”. Replacing the existing contact deletes it."
         )
         return Form(
             title="This name is taken",

@@ -32,14 +32,14 @@ from chain.wallet.mnemonic import check_phrase
 from chain.wallet.secret import Secret
 
 DELETE_WORD: Final = "delete"
-OF_LESSON: Final = "This is the lesson's account. Its transactions are signed within the lesson."
+OF_LESSON: Final = "This account belongs to the lesson, so only the lesson can sign its transactions."
 
 
 def need_account(app: WalletProgram) -> WalletAccount:
     """Return the account that the Wallet screen shows. Raises MissingFile if there is none."""
     account = app.account
     if account is None:
-        raise MissingFile("You have no account yet. Make or restore a wallet on the Wallet page (3).")
+        raise MissingFile("You don't have an account yet. Create or restore a wallet on the Wallet page (3).")
     return account
 
 
@@ -50,7 +50,7 @@ def need_wallet(app: WalletProgram) -> WalletAccount:
     account = need_account(app)
     if app.wallets.throwaway is not None:
         raise MissingFile(
-            f"Your throwaway account isn't stored. Press {describe_way(app, 'wallet.make')} to keep it first."
+            f"Your throwaway account hasn't been saved. Press {describe_way(app, 'wallet.make')} to save it first."
         )
     return account
 
@@ -61,7 +61,7 @@ async def make_wallet(app: WalletProgram) -> None:
     if app.wallets.problem:
         raise ChainroomError(
             "The wallet file can't be read. "
-            f"Press {describe_way(app, 'wallet.restore')} to restore its keys from the phrase."
+            f"Press {describe_way(app, 'wallet.restore')} to restore it from the recovery phrase."
         )
     account = await app.push_screen_wait(CreateWallet(app.wallets))
     if isinstance(account, WalletAccount):
@@ -248,7 +248,7 @@ async def show_paper(app: WalletProgram) -> None:
     """Show the sheet for a paper backup. Revealing the words takes the password; files never contain them."""
     need_wallet(app)
     sheet = build_paper(app.wallets.name, app.wallets.get_all())
-    lead = "Print this sheet or copy it by hand. Then reveal the words and fill them in."
+    lead = "Print this sheet or copy it by hand. Then reveal your recovery phrase and write it on the sheet."
     dialog = TextDialog("Backup on paper", lead, sheet.reveal(), file_name="wallet-sheet.txt", extra="Reveal the words")
     ask_password = app.wallets.guard(RevealDialog)  # the words must belong to this sheet
     if await app.push_screen_wait(dialog) == "extra":
@@ -311,7 +311,7 @@ async def import_key_file(app: WalletProgram) -> None:
     def restore(values: Values) -> None:
         app.wallets.import_file(read_path(values["path"]))
         app.show_notice(
-            f"The {app.wallets.noun} is restored. "
+            f"The {app.wallets.noun} has been restored. "
             f"Press {describe_way(app, 'wallet.lock')} to unlock it with its password."
         )
 
@@ -326,7 +326,7 @@ async def import_key_file(app: WalletProgram) -> None:
 
 
 def save_labels(app: WalletProgram) -> None:
-    app.push_screen(build_save_dialog("labels.jsonl", export_labels(app.wallets), "The labels are saved as {}."))
+    app.push_screen(build_save_dialog("labels.jsonl", export_labels(app.wallets), "The labels were saved to {}."))
 
 
 def read_labels(app: WalletProgram) -> None:

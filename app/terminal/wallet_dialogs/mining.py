@@ -26,7 +26,7 @@ def explain_no_stop(app: WalletProgram) -> str:
 
 def _explain_no_change(app: WalletProgram) -> str:
     if app.is_following:
-        return "This terminal follows another program's run."
+        return "This terminal is following another program's run."
     if app.run_shown.replay is not None:
         return "This is a replay. Choose “Branch here” first."
     return "" if app.run_shown.is_live else "You are looking at the past. Choose “Go to now” or “Branch here” first."
@@ -57,7 +57,9 @@ def stop_mining(app: WalletProgram) -> None:
     if payee is None:
         raise ChainroomError(explain_no_stop(app))
     if app.submit(SetPayee(payee.node)):
-        app.show_notice(f"You have stopped mining. {name_node(app.world, payee.node)} keeps its rewards from now on.")
+        app.show_notice(
+            f"You have stopped mining. {name_node(app.world, payee.node)} will keep its own rewards from now on."
+        )
 
 
 def _is_mining(app: WalletProgram) -> bool:

@@ -67,8 +67,8 @@ _REPLACING: Final = {
         "transactions can get into a block, and nodes keep the one with the higher fee."
     ),
     False: (
-        "This replaces the payment with one using the same nonce ({nonce}) and a higher fee. Only one of the two can "
-        "get into a block, and nodes keep the one with the higher fee."
+        "This replaces the payment with a copy that has the same nonce ({nonce}) and a higher fee. "
+        "Only one of the two can get into a block, and nodes keep the one with the higher fee."
     ),
 }
 
@@ -126,7 +126,7 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> bool:
         )
     elif not app.payments.session.is_playing:
         app.show_notice(
-            f"The clock is stopped, so the payment has to wait. Press {describe_way(app, 'run.pause')} to start it."
+            f"The payment will wait while the run is paused. Press {describe_way(app, 'run.pause')} to continue."
         )
     elif app.payments.session.is_lesson:
         start_worker(app, partial(_watch_spread, app, signed))
@@ -152,7 +152,7 @@ def explain_no_replacement(payment: Payment | None) -> str:
     """Return why a payment can't be sped up or cancelled; empty if it can."""
     if payment is not None and payment.is_outgoing and payment.view.height is not None:
         return (
-            f"It is too late, because block {payment.view.height} includes this payment. "
+            f"It is too late: this payment is already in block {payment.view.height}. "
             "Only the recipient can send it back."
         )
     if payment is None or not payment.is_outgoing or not payment.view.is_waiting:
@@ -272,7 +272,7 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
             )
         )
     ):
-        app.show_notice(f"Scheduled. Press {name_entry('Scheduled payments', 'f10')} to see them all.")
+        app.show_notice(f"The payment is scheduled. Press {name_entry('Scheduled payments', 'f10')} to review it.")
         form.fill()
         form.screen.query_one("#wallet-history").focus()  # in a field, keys such as f would be typed
 
@@ -404,7 +404,7 @@ def _keep(app: WalletProgram, proposal: MultisigProposal) -> None:
     try:
         app.wallets.unsent.keep(proposal)
     except StorageError as error:
-        app.show_notice(f"This payment is only remembered until you quit: {error}", "warning")
+        app.show_notice(f"This payment will be lost when you quit: {error}", "warning")
 
 
 def _name_signers(app: WalletProgram, policy: Policy) -> list[str]:

@@ -81,7 +81,7 @@ class ProposalDialog(Dialog):
 
     def _sign(self, _: Values) -> str:
         if not self._can_sign:
-            raise Refused("This wallet has no more keys that can sign.")
+            raise Refused("This wallet has no other keys that can sign this payment.")
         return "sign"
 
     def _send(self, _: Values) -> str:
@@ -127,7 +127,7 @@ class ProposalDialog(Dialog):
     def _describe_next(self) -> str:
         missing = self.proposal.missing_count
         if not missing:
-            return "It has enough signatures. Send it."
+            return "The payment has enough signatures and is ready to send."
         who = "One signature is" if missing == 1 else f"{missing} signatures are"
         if self._can_sign:
             return f"{who} missing. Press {self.SIGN_KEY} to sign with this wallet's keys."

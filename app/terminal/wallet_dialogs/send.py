@@ -122,7 +122,7 @@ class SendForm(Vertical):
     SendForm #send-review { min-width: 21; }
     """
     BINDINGS = [
-        bind("escape", "app.focus('wallet-history')", "send.leave", "Leave the form and keep its content"),
+        bind("escape", "app.focus('wallet-history')", "send.leave", "Leave the form without clearing it"),
         *TAB_BINDINGS,
     ]
 
@@ -356,7 +356,7 @@ class SendForm(Vertical):
         if amount < 1:
             raise ChainroomError(NOT_POSITIVE)
         if self.memo.strip():
-            raise ChainroomError("A token transfer can't carry a memo, so leave the memo empty.")
+            raise ChainroomError("Token transfers can't have a memo. Leave this field empty.")
         transfer = Transfer(recipient, amount)
         choice = self.app.payments.price_token_transfer(
             self._account, holding, transfer, self._coin_fees[self.fees.cursor]
@@ -364,7 +364,7 @@ class SendForm(Vertical):
         if choice.max_fee > self.balance.spendable + self.balance.incoming:
             needed = f"{format_fee(choice.max_fee, self.app.ledger)} {COIN_SYMBOL}"
             has = format_coins(self.balance.spendable, self.app.ledger, 4)
-            raise ChainroomError(f"The fee is paid in coins: up to {needed}, and you can spend {has}.")
+            raise ChainroomError(f"The fee is paid in coins and may be {needed}. You have {has} to spend.")
         if choice.max_fee > self.balance.spendable:
             raise ChainroomError("The coins you need for the fee are still on their way.")
         return PaymentRequest(transfer, name, choice, holding=holding)
@@ -379,9 +379,9 @@ class SendForm(Vertical):
             raise ChainroomError("Nothing is left after the fee." if is_max else NOT_POSITIVE)
         amounts = self.balance.spendable, amount + choice.max_fee
         has, needed = (format_amount(amount, self.app.ledger, 4) for amount in amounts)
-        what = f"✖ This costs up to {needed}. You can spend {has}." if amounts[0] < amounts[1] else ""
+        what = f"✖ This costs up to {needed}, but you have {has} to spend." if amounts[0] < amounts[1] else ""
         if what and amounts[0] + self.balance.incoming >= amounts[1]:
-            what = "✖ Not yet: your coins arrive with the next block."
+            what = "✖ Your coins won't arrive until the next block."
         return PaymentRequest(Transfer(recipient, amount, self.memo), name, choice, is_max), what
 
     def read_recipient(self, text: str, key: str = "↓") -> tuple[Address, str]:

@@ -53,8 +53,8 @@ class FeePicker(LinesWidget, CanvasWidget, can_focus=True):
     """Selects the slow, normal or fast fee with the arrow keys or a click."""
 
     BINDINGS = [
-        bind("left", "move(-1)", "fee.cheaper", "Choose the next lower fee", show=True),
-        bind("right", "move(1)", "fee.faster", "Choose the next higher fee", show=True),
+        bind("left", "move(-1)", "fee.cheaper", "Choose a lower fee", show=True),
+        bind("right", "move(1)", "fee.faster", "Choose a higher fee", show=True),
         bind("enter", "take", "fee.take", "Continue with this fee", show=True),
     ]
     choices: reactive[tuple[FeeChoice, ...]] = reactive(())

@@ -33,7 +33,7 @@ class BlockStrip(CanvasWidget, can_focus=True):
         bind("shift+right", f"move({LEAP})", "blocks.on", "Go ten blocks on"),
         bind("up", "lane(-1)", "blocks.up", "Choose the branch above"),
         bind("down", "lane(1)", "blocks.down", "Choose the branch below"),
-        bind("end", "follow", "blocks.follow", "Go to the tip and stay there"),
+        bind("end", "follow", "blocks.follow", "Follow the newest block"),
         bind("plus,equals_sign", "zoom(1)", "blocks.in", "Larger blocks"),
         bind("minus", "zoom(-1)", "blocks.out", "Smaller blocks"),
         bind("enter", "open", "blocks.open", "Open the selected block", show=True),

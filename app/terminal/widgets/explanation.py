@@ -30,7 +30,7 @@ class ExplanationModal(Modal[None]):
     """
     BINDINGS = [
         bind("escape,enter,question_mark,q", "close", "why.close", "Close the explanation", show=True),
-        bind("right", "read_more", "why.more", "Open the manual's page about it"),
+        bind("right", "read_more", "why.more", "Read more in the manual"),
     ]
 
     def __init__(

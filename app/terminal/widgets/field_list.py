@@ -27,8 +27,8 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
     BINDINGS = [
         bind("up", "move(-1)", "fields.up", "Choose the field above"),
         bind("down", "move(1)", "fields.down", "Choose the field below"),
-        bind("enter", "open", "fields.open", "Open what the value names"),
-        bind("question_mark", "screen.why", "fields.why", "Explain why the value is as it is", show=True),
+        bind("enter", "open", "fields.open", "Open the linked item"),
+        bind("question_mark", "screen.why", "fields.why", "Explain this value", show=True),
         bind("y", "copy", "fields.copy", "Copy the value", show=True),
     ]
     empty = "Nothing chosen"

@@ -36,13 +36,13 @@ class NetworkMap(PaintedWidget, can_focus=True):
     """The nodes, their links, and the messages in flight."""
 
     BINDINGS = [
-        bind("left", "move(-1, 0)", "map.left", "Choose the node to the left"),
-        bind("right", "move(1, 0)", "map.right", "Choose the node to the right"),
+        bind("left", "move(-1, 0)", "map.left", "Select the node to the left"),
+        bind("right", "move(1, 0)", "map.right", "Select the node to the right"),
         bind("up", "move(0, -1)", "map.up", "Choose the node above"),
         bind("down", "move(0, 1)", "map.down", "Choose the node below"),
         bind("right_square_bracket", "cycle(1)", "map.next", "Choose the next node"),
         bind("left_square_bracket", "cycle(-1)", "map.previous", "Choose the previous node"),
-        bind("enter", "open", "map.open", "Open the page of the selected node", show=True),
+        bind("enter", "open", "map.open", "Open the selected node's page", show=True),
         bind("g", "next_layout", "map.layout", "Show the nodes on the world map, as a graph or on a ring", show=True),
     ]
 

@@ -23,7 +23,7 @@ class NodePanel(CanvasWidget, can_focus=True):
     BINDINGS = [
         bind("up", "move(-1)", "panel.up", "Choose the line above"),
         bind("down", "move(1)", "panel.down", "Choose the line below"),
-        bind("enter", "open", "panel.open", "Open what the node saw"),
+        bind("enter", "open", "panel.open", "Open the selected event"),
     ]
     fields: tuple[NamedValue, ...] = ()
     events: OfRun[tuple[Milestone, ...]] = ()

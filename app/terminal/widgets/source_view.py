@@ -39,7 +39,7 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
     ]
     SPARE_ROWS: ClassVar[int] = 0
     """Room below the last line, onto which a long highlighted line can wrap. All others are cut."""
-    empty = "No source is known for this code"
+    empty = "No source is available for this code"
     lines: tuple[str, ...] = ()
     marked: reactive[Marked | None] = reactive(None)
     selected: reactive[int | None] = reactive(None)

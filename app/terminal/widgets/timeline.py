@@ -24,7 +24,7 @@ class Timeline(LinesWidget, CanvasWidget, can_focus=True):
         bind("pagedown", "move(10)", "timeline.pagedown", "Go ten events down"),
         bind("home", "move(-9999)", "timeline.first", "Choose the first event"),
         bind("end", "move(9999)", "timeline.last", "Choose the last event"),
-        bind("enter", "open", "timeline.open", "Open what the event names"),
+        bind("enter", "open", "timeline.open", "Open the event's details"),
     ]
     events: OfRun[reactive[tuple[Milestone, ...]]] = reactive(())
 

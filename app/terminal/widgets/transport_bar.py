@@ -39,8 +39,8 @@ _MARKS: Final = {
 SIGNS: Final = {"fault" if kind == "attack" else kind: glyph for kind, (glyph, _) in _MARKS.items()}
 """The marks by the names that people read."""
 _MEANINGS: Final = {
-    "fork": "two blocks follow the same one", "fault": "an attack, or something was cut off or stopped",
-    "change": "of the protocol, such as a new difficulty", "bookmark": "a moment that is marked, or has a caption",
+    "fork": "two blocks have the same parent", "fault": "an attack, a cut link or a stopped node",
+    "change": "a protocol change, such as a new difficulty", "bookmark": "a moment with a bookmark or a caption",
 }  # fmt: skip
 _EDGE_CELLS: Final = 2
 
@@ -66,7 +66,7 @@ class TransportBar(CanvasWidget, can_focus=True):
     WHY: Final = Explanation(
         "The timeline",
         numbers=tuple((f"{SIGNS[name]} {name}", meaning) for name, meaning in _MEANINGS.items()),
-        text="This is the whole run, from its start to now. [ and ] lead from mark to mark, and J lists them.",
+        text="The timeline shows the whole run so far. Press [ or ] to jump between marks, or J to list them.",
     )
 
     view: reactive[TransportView] = reactive(TransportView(), repaint=False)

@@ -26,9 +26,9 @@ class VoteGrid(CanvasWidget, can_focus=True):
     BINDINGS = [
         bind("up", "move(-1, 0)", "grid.up", "Choose the cell above"),
         bind("down", "move(1, 0)", "grid.down", "Choose the cell below"),
-        bind("left", "move(0, -1)", "grid.left", "Choose the cell to the left"),
-        bind("right", "move(0, 1)", "grid.right", "Choose the cell to the right"),
-        bind("enter", "open", "grid.open", "Open what the cell stands for", show=True),
+        bind("left", "move(0, -1)", "grid.left", "Select the cell to the left"),
+        bind("right", "move(0, 1)", "grid.right", "Select the cell to the right"),
+        bind("enter", "open", "grid.open", "Open the cell's details", show=True),
     ]
     grid: OfRun[reactive[Grid]] = reactive(Grid())
     row: OfRun[reactive[int]] = reactive(0)

@@ -43,6 +43,12 @@ class WaitingTransaction(NamedTuple):
     """Position of the projected block that includes it."""
 
 
+def name_waiting(mempool: Mempool) -> str:
+    """Return the title of the waiting transactions, with their number."""
+    view = mempool.view
+    return f"Waiting {len(view.pending) + len(view.queued) + len(view.refused)}"
+
+
 def build_waiting_table(
     world: World, holders: Holders, mempool: Mempool, blocks: Sequence[Filling]
 ) -> Table[WaitingTransaction]:
@@ -74,7 +80,7 @@ def build_waiting_table(
         )
 
     return Table(
-        title=f"Waiting {len(entries)}",
+        title=name_waiting(mempool),
         columns=_COLUMNS,
         items=entries,
         build_row=build_row,

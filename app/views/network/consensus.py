@@ -71,7 +71,7 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
         rate = format_hashes(miner.hash_rate_per_s).removesuffix("H").replace(" ", "")
         yield NodeChange(
             "Hash rate",
-            f"Change how fast {name} mines.",
+            f"Change {name}'s hash rate.",
             build_command=lambda value: c.SetHashRate(node, parse_hash_rate(value)),
             prompt="hashes per second, such as 500G or 1.2T, or 0 to stop mining",
             value=rate,
@@ -87,7 +87,7 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
         )
         yield NodeChange("Leave", presentation.leaving.format(name=name), [c.ExitValidator(node)])
     if isinstance(agent, Byzantine):
-        yield NodeChange("Turn honest", f"{name} follows the protocol again.", [c.TurnByzantine(node, "honest")])
+        yield NodeChange("Turn honest", f"{name} is following the protocol again.", [c.TurnByzantine(node, "honest")])
     elif agent is not None:
         yield NodeChange(
             "Make dishonest",
@@ -96,10 +96,10 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
             choices=tuple(behaviour for behaviour in BEHAVIOURS if not get_refusal(rules, behaviour)),
         )
     if world.network.links.is_online(node, at_us):
-        help_ = f"{name} is switched off: it neither sends nor receives."
+        help_ = f"{name} is switched off, so it can't send or receive messages."
         yield NodeChange("Stop", help_, [c.StopNode(node)])
     else:
-        yield NodeChange("Start", f"{name} is switched on again and is catching up.", [c.StartNode(node)])
+        yield NodeChange("Start", f"{name} is back online and catching up.", [c.StartNode(node)])
 
 
 def parse_hash_rate(text: str) -> int:

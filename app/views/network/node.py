@@ -5,6 +5,7 @@ kept. Lag is derived from the command history.
 """
 
 from bisect import bisect_left, bisect_right
+from collections import Counter
 from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from typing import Final, NamedTuple
@@ -66,7 +67,8 @@ class Peer(NamedTuple):
     latency_us: int
     """Mean message latency, including lag."""
     state: str
-    """``open``, ``cut``, ``offline``, ``held`` if messages are held back, or ``new`` if found during a partition."""
+    """``open``, ``cut``, ``offline``, ``closed`` if only this node is offline, ``held`` if messages are held back, or
+    ``new`` if found during a partition."""
     head: str
     """The peer's head: ``#812``."""
 
@@ -171,10 +173,8 @@ def _build_mempool(world: World, node: int, at_us: TimeUs, head: BlockRecord) ->
 def _build_peers(simulation: Simulation, node: int, at_us: TimeUs) -> NamedValue:
     peers = build_peers(simulation, node, at_us)
     connected = sum(peer.state in CONNECTED for peer in peers)
-    held = sum(peer.state == "held" for peer in peers)
-    parts = [f"{connected} open", f"{len(peers) - connected - held} cut"]
-    if held:
-        parts.append(f"{held} held")
+    others = Counter(peer.state for peer in peers if peer.state not in CONNECTED)
+    parts = [f"{connected} open", *(f"{count} {state}" for state, count in sorted(others.items()))]
     if lag_us := get_lag_us(simulation, node, at_us):
         parts.append(f"+{format_span(lag_us)} lag")
     return NamedValue("peers", "peers", " · ".join(parts), "warning" if connected < len(peers) or lag_us else "text")
@@ -204,13 +204,12 @@ def build_peers(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[Peer,
         if node not in ends:
             continue
         other = ends[1] if ends[0] == node else ends[0]
-        is_online = links.is_online(other, at_us) and links.is_online(node, at_us)
         if links.is_open(index, at_us):
             state = "held" if _is_held(world, node, other, at_us) else "open"
-        elif is_online:
-            state = "cut"
-        else:
+        elif not links.is_online(other, at_us):
             state = "offline"
+        else:
+            state = "cut" if links.is_online(node, at_us) else "closed"
         state = "new" if state == "open" and index >= len(links.topology.links) else state
         lag_us = get_lag_us(simulation, node, at_us) + get_lag_us(simulation, other, at_us)
         latency_us = _get_latency_us(world, node, other) + lag_us
@@ -254,14 +253,16 @@ def get_lag_us(simulation: Simulation, node: int, at_us: TimeUs) -> int:
 CONNECTED: Final = ("open", "new")
 NEW_PEER: Final = (
     "This link was opened because a partition or offline nodes would otherwise have left this side of the network "
-    "disconnected. It closes when that fault ends. Links that you cut by hand are not replaced."
+    "disconnected. It closes when that fault ends. Links that you cut yourself are not replaced."
 )
 HELD_PEER: Final = "The link is open, but messages from one of these nodes to the other are being held back."
+CLOSED_PEER: Final = "This peer is running, but the link is closed because the node that you are viewing is offline."
 _PEER_STATES: Final = {
+    "closed": Explanation("The link is closed", "", (), CLOSED_PEER),
     "new": Explanation("A new peer", "", (), NEW_PEER),
     "held": Explanation("Messages are held back", "", (), HELD_PEER),
 }
-_CLOSED_GLYPHS: Final = {"cut": "✕", "offline": "○", "held": "❚"}
+_CLOSED_GLYPHS: Final = {"cut": "✕", "offline": "○", "closed": "✕", "held": "❚"}
 _PEER_COLUMNS: Final = (
     Column("peer", 5),
     Column("place", 11, is_flexible=True),

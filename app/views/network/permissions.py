@@ -177,7 +177,7 @@ def build_payloads(world: World, node: int, at_us: TimeUs) -> Table[PayloadRecor
         _PAYLOAD_COLUMNS,
         shared,
         build_row,
-        empty="Members have shared nothing yet",
+        empty="Members haven't shared anything yet",
         explain=lambda record: explain_payload(world, record.commitment, node, at_us),
     )
 

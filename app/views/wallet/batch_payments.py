@@ -112,7 +112,9 @@ class _Layout(NamedTuple):
         """Raise ChainroomError if a stray delimiter has probably shifted the cells of a row, or cut its amount."""
         fits = len(row.cells) <= self.width
         if not (fits or self.is_usual or self.is_memo_last) and any(row.cells[len(self.heading) :]):
-            raise ChainroomError(f"it has more cells than the heading; put those with a “{row.delimiter}” in quotes")
+            raise ChainroomError(
+                f"it has more cells than the heading; put quotes around any cell with a “{row.delimiter}”"
+            )
         number = self.find_cut_amount(row)
         if not number:
             return
@@ -137,9 +139,7 @@ class _Layout(NamedTuple):
         unused = [names[column] for column in sorted(names) if column not in self.columns]
         if not unused:
             return text
-        return (
-            f"{text}. Not used: {', '.join(unused)}. To send a column as the public memo, name only that column “memo”"
-        )
+        return f"{text}. Not used: {', '.join(unused)}. To send a column as the public memo, give it the heading “memo”"
 
 
 def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
@@ -170,7 +170,7 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
             if _may_be_payment(row, layout, resolve) or _may_be_payment(row, _Layout(), resolve):
                 advice = "Move the heading to the top, or remove this line"
                 raise _UnclearList(
-                    row.line, f"it looks like a payment, but is above the heading in line {heading.line}. {advice}"
+                    row.line, f"it looks like a payment, but comes before the heading on line {heading.line}. {advice}"
                 )
         notes = [f"Skipped line {row.line}, {_name_skipped(row)}" for row in above]
         notes.append(f"Skipped line {heading.line}, the heading. {layout.describe(rows)}")
@@ -226,7 +226,9 @@ def _split_at_stray_quotes(rows: list[WrittenRow], resolve: Resolve) -> tuple[li
         lines = list_doubtful_lines(row)
         if swallowed := next(filter(is_swallowed, lines[1:]), None):
             split += [line for line in lines if any(line.cells)]
-            warnings.append(f"Line {swallowed.line} is read on its own, not as part of the quoted text above it.")
+            warnings.append(
+                f"Line {swallowed.line} was read as a separate line, not as part of the quoted text above it."
+            )
         else:
             split.append(row)
     return split, warnings

@@ -43,7 +43,7 @@ class Imported(NamedTuple):
             return text
         first, *others = self.problems
         locations = ", ".join(problem.where for problem in others)
-        text += f" {plural(len(self.problems), 'line')} had problems, first {first}"
+        text += f" {plural(len(self.problems), 'line')} had problems. The first was {first}"
         return f"{text}; also {locations}" if others else text
 
 
@@ -68,7 +68,7 @@ def import_labels(wallets: Wallets, text: str) -> Imported:
     reading = parse_labels(text)
     if reading.problems and not reading.records:
         raise StorageError(
-            f"The text has no BIP-329 labels. Electrum's own format is not supported. {reading.problems[0]}"
+            f"No BIP-329 labels were found. Electrum's own format is not supported. {reading.problems[0]}"
         )
     own = {account.address_text: account for account in wallets.get_all()}
     own |= {account.public_key.hex(): account for account in wallets.get_all() if account.public_key is not None}

@@ -161,7 +161,7 @@ class LabelBook:
             try:
                 self.set_transaction_label(successor, label)
             except ChainroomError as error:
-                self._on_notice(f"The label stays with the earlier payment: {describe_error(error)}")
+                self._on_notice(f"The label could not be moved to the new payment: {describe_error(error)}")
 
     def add(self, records: Iterable[Record]) -> None:
         """Merge records into those stored, field by field. Raises InvalidInput, StorageError."""

@@ -46,7 +46,7 @@ def build_paper(
             lines += _build_policy(account.policy, accounts)
     lines += [
         rule,
-        "Anyone with these words can take the coins. Keep this sheet in a safe",
+        "Anyone with these words can take your coins. Keep this sheet in a safe",
         "place. Don't photograph it or store it in a file.",
         f"To restore, start chainroom, open the Wallet page and press {name_key('wallet.restore')}.",
     ]

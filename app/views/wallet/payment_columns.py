@@ -74,7 +74,7 @@ def find_columns(titles: Sequence[str], get_column: GetColumn, resolve: Resolve)
         named = [0] if is_usual else others
     named = named or _find_recipients([re.split("[,;]", title)[0] for title in titles])  # as in “Name, first name”
     if not named:
-        raise UnclearHeading("no column is named for the recipients; call it “recipient”")
+        raise UnclearHeading("there is no column of recipients; give it the heading “recipient”")
     likely = _list_likely_recipients(titles, named, others, get_column, resolve)
     if is_usual and 0 in named and any(map(resolve, get_column(0))):  # an address in third place may be a memo
         likely = [0, *likely]

@@ -288,15 +288,15 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
 
 
 _TO_SELLERS: Final[dict[State, str]] = {
-    "final": "Yes, hand the goods over.",
-    "confirmed": "Don't hand the goods over yet: {wait}. At worst, a rival chain replaces the block, the sender spends "
+    "final": "Yes, you can hand over the goods.",
+    "confirmed": "Don't hand over the goods yet: {wait}. At worst, a rival chain replaces the block, the sender spends "
     "the coins elsewhere, and you get nothing.",
-    "failed": "Don't hand the goods over: you have received nothing.",
-    "pending": "Don't hand the goods over yet: until the payment is in a block, its sender can simply cancel it.",
-    "queued": "Don't hand the goods over yet: this payment may never arrive.",
-    "replaced": "Don't hand the goods over: the sender cancelled this payment and kept the coins, unless your history "
+    "failed": "Don't hand over the goods: you have received nothing.",
+    "pending": "Don't hand over the goods yet: until the payment is in a block, its sender can simply cancel it.",
+    "queued": "Don't hand over the goods yet: this payment may never arrive.",
+    "replaced": "Don't hand over the goods: the sender cancelled this payment and kept the coins, unless your history "
     "shows a replacement.",
-    "expired": "Don't hand the goods over: you have received nothing.",
+    "expired": "Don't hand over the goods: you have received nothing.",
 }
 _TO_OTHERS: Final[dict[State, str]] = {
     "confirmed": "If a rival chain replaces its block, the payment becomes pending again.",
@@ -308,14 +308,14 @@ _EXPLAIN: Final[dict[State, str]] = {
     "final": "Block {view.height} includes it, and is {promise.final}: {view.confirmations} confirmations, including "
     "the block itself. {promise.keeps}",
     "confirmed": "Block {view.height} includes it: {progress}. {outlook}",
-    "failed": "Block {view.height} includes it. {why} The nodes still did the computation.",
+    "failed": "Block {view.height} includes it. {why} The fee is charged because the nodes still had to run it.",
     "pending": (
         "{view.nodes_reached} of {nodes} nodes have received it and checked its signature, nonce, balance and fee. "
         "{why}"
     ),
-    "queued": "The node has the payment, but it can't go into the next block. {why}",
+    "queued": "The node has received the payment, but can't include it in the next block. {why}",
     "replaced": "{why} A nonce can be used only once, so neither the amount nor the fee was paid.",
-    "expired": "{why} No coins moved. Try again with a higher fee.",
+    "expired": "{why} No coins were transferred. Try again with a higher fee.",
     "refused": "The node refused it, so it never reached the network and nothing was paid. {why}",
 }
 FEE: Final = Explanation(
@@ -323,8 +323,8 @@ FEE: Final = Explanation(
     "ledger/base-fee",
     text=(
         "The sender pays the fee. The fee is the same for 5 coins as for 5000, "
-        "because it buys room in a block. It rises "
-        "while blocks are full, and falls while they have room. Payments with a higher fee go first."
+        "because it buys room in a block. Fees rise "
+        "when blocks are full and fall when there is room to spare. Payments with higher fees are included first."
     ),
 )
 

@@ -104,7 +104,7 @@ class Payments:
         """Say so if the wallet has had to change its node, since the other one may be on another side."""
         if self._node is not None or not self.node:
             return ""
-        return f"n00 is off, so this is what n{self.node:02d} knows."
+        return f"n00 is off, so this is n{self.node:02d}'s view."
 
     def compute_account(self, address: Address, most: int = MAX_SHOWN) -> AccountView:
         """Return an address's balance and newest payments as the wallet's node sees them."""
@@ -354,14 +354,16 @@ class Payments:
     def find_customer(self, payment: Transfer) -> Address:
         """Let the richest simulated person pay, and return their address. Raises ChainroomError."""
         if self.world.tables.owners:
-            raise ChainroomError("In a class, the others are your customers. Copy the link and send it to one of them.")
+            raise ChainroomError(
+                "In a class, your classmates are your customers. Copy the link and send it to one of them."
+            )
         state = self.world.view(self.node).get_account_state()
         people = {state.get_account(person.address).balance: person for person in reversed(get_people(self.world))}
         most = max(people, default=0)
         if most <= payment.amount:
             has = format_coins(most, self.world.setup.ledger, 2)
             raise ChainroomError(
-                f"Nobody here can afford this: the richest person has {has}. Pay it from another account."
+                f"Nobody here can afford this: the richest person has {has}. Pay the request from another account."
             )
         self.submit(sign_action(self.world, self.node, payment, people[most]))
         return people[most].address

@@ -65,6 +65,6 @@ def _iter_used(unlocked: Unlocked, preset: str, world: World) -> Iterator[tuple[
 def describe_found(added: Sequence[WalletAccount]) -> str:
     """Return what the search for used accounts has added to the first one."""
     if not added:
-        return "No other account from this phrase has been used in this run."
+        return "None of this wallet's other accounts has been used in this run."
     names = f": {join_names([account.label for account in added])}" if len(added) <= MAX_NAMED else ""
     return f"Found {plural(len(added), 'more used account')} in this run{names}."

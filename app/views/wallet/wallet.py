@@ -257,7 +257,7 @@ class Wallets:
         begun = [name for name in names if name.startswith(fold_name(text))]
         near = [names[name] for name in begun[:5] or get_close_matches(fold_name(text), names)]
         hint = f"Did you mean {', '.join(near)}?" if near else "Enter an address, or add the name to the address book."
-        raise ChainroomError(f"Nobody has this name. {hint}")
+        raise ChainroomError(f"There is no recipient with this name. {hint}")
 
     def take_account(self, phrase: Secret[str] | None = None) -> WalletAccount:
         """Return the selected account. Without a wallet, make a throwaway account, which `create` can store later.

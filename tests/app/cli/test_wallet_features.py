@@ -383,7 +383,7 @@ def test_contacts_are_paid_by_name(
         do(*send, "--for", "1s", stdin=PASSWORD)
         assert memo in [row["memo"] for row in json.loads(do("history", "--run", run, "--json"))]
     for line, reason in (
-        ("Fauset, 2.5", "line 1: Nobody has this name. Did you mean Faucet? Write lines such as"),
+        ("Fauset, 2.5", "line 1: There is no recipient with this name. Did you mean Faucet? Write lines such as"),
         ("Faucet, 1,000.50, rent", "in “Faucet, 1,000.50, rent”, 1,000.50 could be one number"),
         ("PK\3\4", "is not plain text"),
         (

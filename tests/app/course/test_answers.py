@@ -152,9 +152,9 @@ async def test_rolled_dice_are_kept_for_the_next_step(still_app: Callable[..., A
         await pilot.press("i", "enter", "p")
         assert "2 words" not in app.get_text()  # none to mistake for one's own
         await pilot.press("ctrl+g")
-        assert "always fall" not in app.get_text()
+        assert "dice rolls are" not in app.get_text()
         await pilot.press("ctrl+g")
-        assert "always fall" in app.get_text()
+        assert "dice rolls are" in app.get_text()
         word = app.get_text().partition("2 words")[2].split()[0]
         await pilot.press("escape", "i", "enter", *word, "enter", "p")
         assert word in app.get_text().partition("2 words")[2]

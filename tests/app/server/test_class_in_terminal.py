@@ -54,7 +54,7 @@ async def test_an_older_save_leads_to_the_later_network_unless_the_teacher_goes_
     await home.stop()
     async with play(tmp_path, (80, 24), ("network",), document=home.saves.read("Monday")) as player:
         await player.press(*in_menu("Let others join"))
-        await player.see("Join at", "has a newer network", "Go back  b")
+        await player.see("Join at", "A newer version of this class's network", "Go back  b")
         assert is_in_later_network(player)
         await player.press("b" if goes_back else "enter")
         await player.until(lambda: is_in_later_network(player) != goes_back)
@@ -232,4 +232,4 @@ async def test_undoing_in_a_class_does_not_call_the_run_that_is_left_by_the_name
         payments.submit(payments.sign(payments.prepare(account, Transfer(bytes(range(20)), 5))))
         payments.request_coins(account.address)
         await player.press(*in_menu("Undo this payment"))
-        await player.see("They remain in the run with the payment")
+        await player.see("is kept in the run with the payment")

@@ -162,7 +162,7 @@ async def test_the_serving_terminal_takes_no_students_step_for_its_own(tmp_path,
         session.is_playing = True
         await wait_until(lambda: len(room.host.world.tree) > blocks + 6 or not session.is_playing)
         assert session.is_playing, "the students wait for their coins"
-        await wait_until(lambda: "A class takes this" in get_text(program))
+        await wait_until(lambda: "Your class is taking" in get_text(program))
         assert not program.saves.is_own("your-first-payment")
         save_session(program.saves, session, "period-one")
         await pilot.press("O")
@@ -170,5 +170,5 @@ async def test_the_serving_terminal_takes_no_students_step_for_its_own(tmp_path,
 
     replaying = ChainroomApp(document=program.saves.read("period-one"))
     async with replaying.run_test(size=(80, 24)):
-        await wait_until(lambda: "This is a class's" in get_text(replaying), lambda: get_text(replaying))
+        await wait_until(lambda: "This run belongs to" in get_text(replaying), lambda: get_text(replaying))
         assert "You lead" not in get_text(replaying)

@@ -120,7 +120,7 @@ async def test_a_terminal_strikes_in_a_war_game(host: SessionHost, joined: Joine
     async with joined.run_test(size=(80, 24)) as pilot:
         await wait_until(lambda: joined.session is not None and joined.session.now_us >= 5 * MINUTE)
         await pilot.press("f")
-        await wait_until(lambda: any("Only your teacher can do this" in notice for notice in joined.notices))
+        await wait_until(lambda: any("only your teacher can do this" in notice for notice in joined.notices))
         await host.submit(PlayWarGame(teams=2, coins=5))
         await wait_until(lambda: any("you are Blue. Press f to strike" in notice for notice in joined.notices))
         await pilot.press("f")
@@ -197,7 +197,7 @@ async def test_a_terminal_cannot_open_another_run_during_a_class(joined: Joined)
         await wait_until(lambda: joined.session is not None and joined.session.now_us >= 5 * MINUTE)
         session = joined.session
         await pilot.press("i", "enter")  # the first lesson
-        await wait_until(lambda: any("quit with q first" in notice for notice in joined.notices))
+        await wait_until(lambda: any("press q to quit first" in notice for notice in joined.notices))
         assert joined.session is session
 
 

@@ -248,7 +248,7 @@ async def test_a_new_run_can_begin_while_a_long_one_is_resumed(
     monkeypatch.setattr(last_run, "keep_last", lambda saves: has_pressed_twice.wait(PATIENCE_S) and keep_last(saves))
     app = still_app()
     async with app.run_test(size=(80, 24), notifications=True) as pilot:
-        await app.wait_until(lambda: "Press N to begin a new run" in app.get_text())
+        await app.wait_until(lambda: "Press N to start a new run" in app.get_text())
         for _ in range(2):
             await app.on_event(events.Key("N", "N"))
         has_pressed_twice.set()

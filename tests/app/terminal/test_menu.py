@@ -94,7 +94,7 @@ async def test_digits_choose_letters_search_and_shortcuts_work(start_still: Any)
         assert "Nothing found" in app.get_text()
         await pilot.press("escape", *"multis")
         assert list_titles(app)[0] == "New multisig account"
-        assert "You have no account yet" in app.get_text()
+        assert "You don't have an account yet" in app.get_text()
         await pilot.press("escape", "escape", *in_menu("Lists"), "down", "enter")
         assert "Rich list" in app.get_text()
         assert not app.screen.is_modal

@@ -220,7 +220,7 @@ async def _host(user, *, is_going_back):
     school = user.diary.classes.get(asked.class_id)
     is_refused = school is not None and _is_open(user, school)
     await window.app.run_command("run.serve")
-    await window.expect("This class is open already" if is_refused else "A class")
+    await window.expect("This class is already open" if is_refused else "A class")
     asked.is_replay = False
     if is_refused:
         print("   begins another class")

@@ -38,7 +38,7 @@ from app.timeline.locations import Location, read_key
 from app.views.mempool.bids import read_bids
 from app.views.mempool.fee_statistics import build_fee_history, build_histogram, build_ladder, describe_quote
 from app.views.mempool.mempool import Mempool, build_fields, compute_interval_us, get_mempool
-from app.views.mempool.next_blocks import build_waiting_table, project_blocks
+from app.views.mempool.next_blocks import build_waiting_table, name_waiting, project_blocks
 from app.views.mempool.nodes import build_nodes_table
 from chain.errors import InvalidInput
 from chain.units import NodeId
@@ -148,9 +148,11 @@ class MempoolView(Panels, View):
         name = name_node(self.app.world, self._node)
         waiting = self._get_table("list")
         nodes = self._get_table("nodes")
+        # The list is updated less often than the other panels, and its tab must agree with the one on screen.
+        waiting_title = waiting.model.title if waiting.display or self._mempool is None else name_waiting(self._mempool)
         return [
             Panel(self.queue, f"Bids at {name}"),
-            Panel(waiting, waiting.model.title),
+            Panel(waiting, waiting_title),
             Panel(self.query_one(FieldList), "Numbers"),
             Panel(self.query_one("#mempool-ladder"), "What a fee buys"),
             Panel(nodes, nodes.model.title),

@@ -105,7 +105,7 @@ class ConsensusPage(Panels, RunScreen):
         """Lay out the panels and a row of buttons."""
         yield TallyView(id="consensus-tally", classes="panel")
         yield FieldList(empty="Nothing has happened yet", classes="panel")
-        yield VirtualTable((), empty="No node is taking part.", id="consensus-members", classes="panel")
+        yield VirtualTable((), empty="No nodes are taking part.", id="consensus-members", classes="panel")
         yield VoteGrid(classes="panel")
         yield VirtualTable(EVENT_COLUMNS, id="consensus-events", classes="panel")
         with Horizontal(id="consensus-buttons", classes="buttons"):
@@ -311,6 +311,6 @@ class ConsensusPage(Panels, RunScreen):
         account = self.app.wallets.account
         payments = self.app.payments
         if account is None or account.authority is None:
-            raise Refused(f"Voting needs an account. To get one, press {name_keys('go.wallet', 'wallet.faucet')}.")
+            raise Refused(f"You need an account to vote. To get one, press {name_keys('go.wallet', 'wallet.faucet')}.")
         draft = payments.prepare(account, build(value, account.address))
         self.app.start(review_and_send, self.app, draft, change.help, change.title)

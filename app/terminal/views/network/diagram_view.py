@@ -67,11 +67,11 @@ class DiagramView(CanvasWidget, can_focus=True):
     BINDINGS = [
         bind("left", "step(-1)", "diagram.previous", "Go back one handler", show=True),
         bind("right", "step(1)", "diagram.next", "Go forward one handler", show=True),
-        bind("shift+left,pageup", "leap(-1)", "diagram.leap-back", "Go back to a step that sends or finalises"),
-        bind("shift+right,pagedown", "leap(1)", "diagram.leap", "Go forward to a step that sends or finalises"),
+        bind("shift+left,pageup", "leap(-1)", "diagram.leap-back", "Go to the previous message or final block"),
+        bind("shift+right,pagedown", "leap(1)", "diagram.leap", "Go to the next message or final block"),
         bind("up", "lane(-1)", "diagram.up", "Go to the node above"),
         bind("down", "lane(1)", "diagram.down", "Go to the node below"),
-        bind(ALL_KEY, "toggle_all", "diagram.all", "Show all messages, or only those that matter", show=True),
+        bind(ALL_KEY, "toggle_all", "diagram.all", "Show all messages, or only the important ones", show=True),
     ]
     stepper: OfRun[Stepper | None] = None
     _waves: OfRun[tuple[Trace, list[Wave]] | None] = None
@@ -160,7 +160,7 @@ class DiagramView(CanvasWidget, can_focus=True):
         if stepper.step is not None:
             _draw_step(canvas, trace, stepper.step, rows + 2, room - rows)
         else:
-            _draw_rule(canvas, rows + 2, "There has been no new activity recently")
+            _draw_rule(canvas, rows + 2, "There has been no recent activity")
         for y, line in enumerate(story, canvas.height - len(story)):
             canvas.put(0, y, "┃", "bad")
             canvas.put(2, y, line, "strong")

@@ -155,7 +155,7 @@ class AccessPage(Panels, RunScreen):
             self.renew()
 
         name = name_node(self.app.world, node)
-        lead = f"Only {name} and the members you name can read it. The chain stores a commitment to it."
+        lead = f"Only {name} and the members you choose can read the message. The chain stores only a commitment to it."
         fields = [Field("text", "what"), Field("members", "who may read", hint="such as n03 n05")]
         self.app.push_screen(
             Dialog(Form(title="Share among members", lead=lead, fields=fields, button="Share", act=share))
@@ -173,7 +173,8 @@ class AccessPage(Panels, RunScreen):
         ]
         if not accounts:
             self.app.show_notice(
-                f"You have no account yet. To get one, press {name_keys('go.wallet', 'wallet.faucet')}.", "warning"
+                f"You don't have an account yet. To get one, press {name_keys('go.wallet', 'wallet.faucet')}.",
+                "warning",
             )
         elif not new:
             self.app.show_notice("All your accounts already have permission to send.")
@@ -185,7 +186,9 @@ class AccessPage(Panels, RunScreen):
         session = self.app.run_shown
         anchors = self._table("anchors")
         if not anchors.count:
-            self.app.show_notice("There is no anchor yet. Let the run continue until an anchor is sent.", "warning")
+            self.app.show_notice(
+                "No anchor has been sent yet. Let the run continue until the first one is sent.", "warning"
+            )
             return
         anchor = anchors.model.items[anchors.cursor]
         checked = verify(session.simulation.world, anchor, session.cursor_us)

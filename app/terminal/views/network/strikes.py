@@ -40,7 +40,7 @@ def ask_fault(app: Program) -> None:
     if app.run_shown.send is None:
         faults.ask_fault(app)
     elif not teams:
-        app.show_notice("Only your teacher can do this, except during a war game.")
+        app.show_notice("Outside a war game, only your teacher can do this.")
     else:
         own = get_team(world, len(teams), app.run_shown.own_node or 0)
         rivals = [owner for owner in sorted(owners) if get_team(world, len(teams), owner) != own]

@@ -35,7 +35,7 @@ async def add_account(app: WalletProgram) -> None:
     """Add the phrase's next account, or a watch-only address. A throwaway account gets another one beside it."""
     if app.wallets.throwaway is not None and app.lesson_account is None:
         account = app.wallets.add_throwaway()
-        app.show_notice(f"{account.label} is selected. Press {describe_way(app, 'wallet.faucet')} for coins.")
+        app.show_notice(f"{account.label} is selected. Press {describe_way(app, 'wallet.faucet')} to get coins.")
         return
     need_wallet(app)
     if await unlock(app, "Unlock the wallet to derive a new account."):
@@ -61,7 +61,7 @@ def show_qr(app: WalletProgram) -> None:
 
 def rename_account(app: WalletProgram) -> None:
     account = need_wallet(app)
-    lead = f"The name changes only in this wallet. The address stays {write_account(account, app.ledger)}."
+    lead = f"The name is only used in this wallet. The address will still be {write_account(account, app.ledger)}."
 
     @app.wallets.guard
     def rename(values: Values) -> None:
@@ -101,7 +101,7 @@ async def unhide_account(app: WalletProgram) -> None:
 def _need_key(app: WalletProgram) -> tuple[WalletAccount, bytes]:
     account = need_wallet(app)
     if account.public_key is None:
-        raise ChainroomError("This account has no Ed25519 key of its own. Select another account first.")
+        raise ChainroomError("This account doesn't have its own Ed25519 key. Select another account first.")
     return account, account.public_key
 
 
@@ -290,7 +290,7 @@ class ReceiveDialog(Dialog):
             customer = self.app.payments.find_customer(Transfer(self.account.address, amount, values["memo"]))
             name = get_holders(self.app, self.app.payments.world).describe(customer)
             self.app.show_notice(
-                f"{name} is paying you. Press {name_key('thing.why')} to see when to hand the goods over."
+                f"{name} is paying you. Press {name_key('thing.why')} to see when it is safe to hand over the goods."
             )
 
         return self.app.attempt(pay) or None

@@ -63,17 +63,17 @@ def build_card(
 def build_invitation(wallets: Wallets) -> list[Line]:
     """Return what the view says while there is no account."""
     problem = wallets.problem
-    first = "No wallet is open. Switch to one in the menu (e)." if wallets.others else "You have no wallet yet."
+    first = "No wallet is open. Switch to one in the menu (e)." if wallets.others else "You don't have a wallet yet."
     rest = [
         "",
-        "Get coins and pay at once, from a throwaway account",  # short enough to fit next to a lesson
-        "that you can keep later. Or make a wallet first: it",
-        "keeps the key to your coins, and takes two minutes.",
+        "Start paying right away with a throwaway account,",  # short enough to fit next to a lesson
+        "which you can keep later. Or spend two minutes on",
+        "making a wallet, which holds the key to your coins.",
     ]
     if problem:
         reasons = wrap(f"{problem.describe()}.", 66)
         first = f"The {wallets.noun} cannot be read." if wallets.others else "This wallet file cannot be read."
-        rest = [*reasons[:3], f"Press {name_key('wallet.restore')} to restore its keys from the phrase."]
+        rest = [*reasons[:3], f"Press {name_key('wallet.restore')} to restore it from the recovery phrase."]
     lines: list[Line] = [[(text, "text")] for text in rest]
     if PERSISTENCE.problem:
         lines.append([(NOT_SAVED, "bad")])

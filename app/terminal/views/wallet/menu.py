@@ -15,8 +15,8 @@ MENU: Final[tuple[Choice, ...]] = (
         _call("views.wallet.accounts:show_qr"), "Request a payment", "show your address, a payment link and a QR code"
     ),
     Choice("note_contact(True)", "Add a contact", "save a name in the address book"),
-    Choice("pay_many", "Pay several at once", "use one transaction, so that all are paid or none"),
-    Choice("pay_later", "Pay later", "send the payment in the form at a set time"),
+    Choice("pay_many", "Pay several at once", "pay everyone in one all-or-nothing transaction"),
+    Choice("pay_later", "Pay later", "schedule the payment that you have entered"),
     Choice(_call("wallet_dialogs.pay:list_scheduled"), "Scheduled payments", "view or cancel your scheduled payments"),
     Choice(
         _call("wallet_dialogs.pay:open_proposal"), "Partially signed payment", "open, sign or send a multisig payment"
@@ -34,7 +34,7 @@ MENU: Final[tuple[Choice, ...]] = (
     Choice(
         "app.page('views.contracts.approvals:show_approvals')",
         "Approvals",
-        "see who may take your tokens, or revoke an approval",
+        "see who can spend your tokens, or revoke an approval",
         more="allowance permission spender",
     ),
     Choice("", "Accounts"),
@@ -57,12 +57,12 @@ MENU: Final[tuple[Choice, ...]] = (
     Choice(
         _call("views.wallet.accounts:show_key"),
         "Show the public key",
-        "others need it to set up a multisig account with you",
+        "share it to set up a multisig account with others",
     ),
     Choice(
         _call("views.wallet.accounts:add_locked"),
         "New time-locked account",
-        "its coins can't be spent before a set time",
+        "lock coins so that they can't be spent before a set time",
     ),
     Choice("", "Messages"),
     Choice(_call("views.wallet.accounts:sign_text"), "Sign a message", "prove that this account is yours"),
@@ -105,7 +105,7 @@ MENU: Final[tuple[Choice, ...]] = (
     Choice(
         _call("wallet_dialogs.manage:set_auto_lock"),
         "Auto-lock",
-        "set how many minutes pass before the wallet locks itself",
+        "choose how soon the wallet locks when it is idle",
     ),
     Choice(
         _call("wallet_dialogs.manage:save_labels"),

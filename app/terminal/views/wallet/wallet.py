@@ -420,7 +420,7 @@ class WalletView(Panels, View):
     @on(Button.Pressed, "#send-heal")
     def action_heal(self) -> None:
         if self.form.outlook.outage is None and not can_heal(self.app.run_shown):
-            self.app.show_notice("There is no network fault that you can heal right now.")
+            self.app.show_notice("There are no network faults that you can heal right now.")
         else:
             self.app.attempt(partial(heal, self.app.run_shown))
 

@@ -59,7 +59,7 @@ async def test_both_futures_are_kept_and_can_be_compared(start_still):
         await app.wait_until(lambda: bool(app.screen.query(TextArea)))
         text = app.screen.query_one(TextArea).text
         assert "height" in text
-        assert "The other one is “classroom”." in app.get_text()
+        assert "The other future is “classroom”." in app.get_text()
         await pilot.press("escape", *in_menu("Futures"), "up", "enter")
         await app.wait_until(lambda: app.run_shown is first)
         assert app.saves.read("classroom future 2")["digest"] == second.simulation.compute_digest()

@@ -292,7 +292,7 @@ async def test_a_caption_that_is_corrected_after_a_restart_is_saved(
     async with app.run_test(size=(120, 36), notifications=True) as pilot:
         await app.wait_for_run()
         await pilot.press(*in_menu("Bookmark"), "B", "enter")
-        assert "The change is saved in Monday." in app.notices
+        assert "Your change was saved in Monday." in app.notices
         assert list(read_captions(app.saves, "Monday").values()) == ["B"]
         await pilot.press("ctrl+s", "enter")
         assert app.notices[-1].startswith("Saved as Monday.")

@@ -35,7 +35,7 @@ async def test_a_new_user_pays_with_enter_alone_and_finds_it_in_the_wallet(tmp_p
         await player.press("escape", "3")
         await player.see("in this lesson", "← faucet", "→ Omar")
         await player.press("f")
-        await player.see("Its transactions are signed within the lesson.")
+        await player.see("This account belongs to the lesson")
         assert len(player.payments) == 2
         assert player.app.wallets.account is None
         assert not player.app.keystore.exists()

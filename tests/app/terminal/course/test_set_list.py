@@ -58,7 +58,7 @@ async def test_homework_of_two_lessons_is_continued_and_handed_in(still_app, mon
             await learner.commit(step.solution)
             await learner.press("enter")
         await learner.press("enter")
-        assert "from their list" in learner.read_screen()
+        assert "from the lesson list" in learner.read_screen()
         await learner.read_on()
         await learner.press("enter")
         assert "1 of 2 done" in learner.read_screen()

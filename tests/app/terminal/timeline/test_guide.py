@@ -133,7 +133,7 @@ async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
     async with play(begun, SIZE, VIEWS) as player:
         await player.see("The network is cut.", "Pay Mei 5 coins  ↵")
         await player.press("escape")
-        await player.see("the network is reconnected")
+        await player.see("the network has been reconnected")
         assert not find_active(player.app.world)
 
 

@@ -64,7 +64,7 @@ async def tour(player, _):
     await player.press("enter")
     await player.see("This story")
     await player.press("enter")
-    await player.see("The tour is over", "To open the run", "Futures")
+    await player.see("The tour is over", "To switch to", "Futures")
     assert (player.session.tag.id, player.session.tag.is_visit) == (original.id, was_visit)
     assert player.session.is_live
     assert player.session.is_playing

@@ -332,7 +332,7 @@ async def test_a_future_is_compared_by_mouse(saves, tmp_path):
         assert "Compare" not in player.text
         await player.press("up")
         await player.click("Compare")
-        await player.see("Two futures", "The other one is “quiet”")
+        await player.see("Two futures", "The other future is “quiet”")
 
 
 async def test_a_branch_names_its_recording_and_is_compared_with_it(saves, tmp_path):
@@ -346,7 +346,7 @@ async def test_a_branch_names_its_recording_and_is_compared_with_it(saves, tmp_p
         await player.press(*in_menu("Futures"))
         await player.see("from split-and-heal")
         await player.press(*"split-and-heal", "f3")
-        await player.see("Two futures", "The other one is “split-and-heal”")
+        await player.see("Two futures", "The other future is “split-and-heal”")
 
 
 async def test_another_consensus_has_left_its_run_when_it_was_chosen(saves, tmp_path):

@@ -64,7 +64,7 @@ async def test_a_replay_becomes_the_own_run_at_its_end_and_its_save_stays(home):
         await open_run(player, "Monday")
         await player.see("chainroom  Monday", "O my network")
         await choose(player, "Make this my network")
-        await player.see("This is your own network now")
+        await player.see("This is now your own network")
         await open_run(player, "a-fork")
         await change_run(player, "O")
         assert (player.session.simulation.scenario.name, player.session.replay) == ("quiet", None)

@@ -106,7 +106,7 @@ def test_enter_alone_goes_through_the_tour_and_its_line_plays_the_story(installe
         terminal.wait_for("twelve words")
         take(terminal, "Finish the tour")
         terminal.wait_for("live")
-        terminal.wait_for("you are in “my story”. To open the run “under")
+        terminal.wait_for("you are in “my story”. To switch to “under")
         terminal.press("M")
         terminal.wait_for("All commands")
         terminal.press(f"Futures{ENTER}")

@@ -275,6 +275,16 @@ def test_rewards_stay_with_the_node_whoever_it_pays(run: Simulation) -> None:
     assert read_panel(payee) == before
 
 
+def test_a_stopped_node_does_not_call_its_running_peers_offline(run: Simulation) -> None:
+    at_us = TimeUs(115 * SECOND)  # n02 is switched off
+    peers = build_peers(run, 2, at_us)
+    assert {peer.state for peer in peers} == {"closed"}
+    assert {field.key: field.value for field in build_fields(run, 2, at_us)}["peers"] == f"0 open · {len(peers)} closed"
+    neighbour = peers[0].node
+    assert {peer.node: peer.state for peer in build_peers(run, neighbour, at_us)}[2] == "offline"
+    assert "1 offline" in {field.key: field.value for field in build_fields(run, neighbour, at_us)}["peers"]
+
+
 def test_lag_reflects_the_latest_command(run: Simulation) -> None:
     assert get_lag_us(run, 4, TimeUs(60 * SECOND)) == 0
     assert get_lag_us(run, 4, run.now_us) == 2 * SECOND

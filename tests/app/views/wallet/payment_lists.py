@@ -90,7 +90,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Bakery,2,50 rent": Paid(["Bakery 2: 50 rent"], ["Line 1 pays 2, not 2,50"]),
     "Name,Amount,Date,Memo\nBakery,2,500": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,500"]),
     'Bakery, 2, "rent\nSavings, 2, nails of 5"': Paid(
-        ["Bakery 2: rent", 'Savings 2: nails of 5"'], ["Line 2 is read on its own"]
+        ["Bakery 2: rent", 'Savings 2: nails of 5"'], ["Line 2 was read as a separate line"]
     ),
     "Name,Amount,Total\nBakery,2,2": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,2"]),
     "Name,Amount (CR),Amount (EUR)\nBakery,2,7": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,7"]),
@@ -100,7 +100,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Bakery,2,2026 fees": Paid(["Bakery 2: 2026 fees"], ["Line 1 pays 2, not 2,2026"]),
     "id,to,amount,memo,date\n1,Bakery,2,5": Paid(["Bakery 2: 5"], ["Line 2 pays 2, not 2,5"]),
     'Bakery, 2, "rent\nBakery, 2, nails of 5"\nBakery, 2, "open\n# end': Paid(
-        ["Bakery 2: rent", 'Bakery 2: nails of 5"', "Bakery 2: open"], ["Line 2 is read on its own"]
+        ["Bakery 2: rent", 'Bakery 2: nails of 5"', "Bakery 2: open"], ["Line 2 was read as a separate line"]
     ),
     "id,to,amount,memo\n1,Bakery,2,5": Paid(["Bakery 2: 5"], ["Line 2 pays 2, not 2,5"]),
     "to,amount,email\nBakery,2,5": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,5"]),
@@ -141,20 +141,20 @@ LISTS: dict[str, Paid | Refused] = {
     f"Account,Payee,Amount\n{SAVINGS},Bakry,2": Refused(1, "“Account” and “Payee” could both be the recipients"),
     f"Payee,Account,Amount\nBakery,{SAVINGS},2": Refused(1, "“Payee” and “Account” could both be the recipients"),
     f"Name,Amount,Address\nBakery,2,{SAVINGS}": Refused(1, "“Name” and “Address” could both be the recipients"),
-    "To,Contact,Amount\nBakery,Savings,2\nBakry,Savings,3": Refused(3, "Nobody has this name"),
-    "Name,Contact,Amount\nBakry,Savings,2": Refused(2, "Nobody has this name"),
+    "To,Contact,Amount\nBakery,Savings,2\nBakry,Savings,3": Refused(3, "no recipient with this name"),
+    "Name,Contact,Amount\nBakry,Savings,2": Refused(2, "no recipient with this name"),
     "Name,Price,Line total\nBakery,2,10": Refused(1, "“Price” and “Line total” could both be the amounts"),
     "Name,Amount due,Amount paid\nBakery,2,10": Refused(1, "“Amount due” and “Amount paid” could both be the amounts"),
-    "Date,Counter Party,Reference,Amount\nMay,Bakery,rent,2": Refused(1, "no column is named for the recipients"),
-    "Bakery,5\nName,Amount\nSavings,7": Refused(1, "above the heading in line 2"),
-    "Books,Bakry,5\nMemo,Name,Amount\nRent,Savings,7": Refused(1, "above the heading in line 2"),
-    "Books,Bakery,5\nMemo,Name,Amount": Refused(1, "above the heading in line 2"),
-    "Order,Name,Amount\n#1,Bakry,5\n#2,Savings,7": Refused(2, "Nobody has this name"),
+    "Date,Counter Party,Reference,Amount\nMay,Bakery,rent,2": Refused(1, "there is no column of recipients"),
+    "Bakery,5\nName,Amount\nSavings,7": Refused(1, "before the heading on line 2"),
+    "Books,Bakry,5\nMemo,Name,Amount\nRent,Savings,7": Refused(1, "before the heading on line 2"),
+    "Books,Bakery,5\nMemo,Name,Amount": Refused(1, "before the heading on line 2"),
+    "Order,Name,Amount\n#1,Bakry,5\n#2,Savings,7": Refused(2, "no recipient with this name"),
     "Bakery,1,000 coins": Refused(1, "1,000 could be one number"),
     "Bakery, 2,5 rent": Refused(1, "2,5 could be one number"),
     "Name, Amount, Memo\nBakery, 2,50 rent": Refused(2, "2,50 could be one number"),
     "Bakery": Refused(1, "needs a recipient and an amount"),
-    "Nobody, 1": Refused(1, "Nobody has this name"),
+    "Nobody, 1": Refused(1, "no recipient with this name"),
     "Bakery, none": Refused(1, "The amount must be a positive number of coins with at most 9 decimals"),
     "Bakery, 0": Refused(1, "the amount is 0"),
     "Bakery, 1, a\u202eb": Refused(1, "the memo has U+202E at position 1, a control character"),
@@ -169,12 +169,12 @@ LISTS: dict[str, Paid | Refused] = {
         2, "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
     ),
     "to,memo,price,total\nBakery,rent,1,2": Refused(1, "“price” and “total” could both be the amounts"),
-    "a,amount,b,c\nBakery,1,x,y": Refused(1, "no column is named for the recipients"),
+    "a,amount,b,c\nBakery,1,x,y": Refused(1, "there is no column of recipients"),
     "memo,to,amount\nrent,Bakery,2,5": Refused(2, "it has more cells than the heading"),
     "to,amount,team,memo\nBakery,2,5,sales,rent": Refused(2, "it has more cells than the heading"),
     "to,amount,email\nBakery,2,5,a@b.org": Refused(2, "2,5 could be one number"),
-    "Bakry,2\nto,amount\nBakery,2": Refused(1, "above the heading in line 2"),
-    "Bakry,2,total\nBakery,2": Refused(1, "Nobody has this name"),
+    "Bakry,2\nto,amount\nBakery,2": Refused(1, "before the heading on line 2"),
+    "Bakry,2,total\nBakery,2": Refused(1, "no recipient with this name"),
     "Bakery, 1\nBakery, x": Refused(2, "The amount must be a positive number of coins with at most 9 decimals"),
     "Bakry,,rent\nBakery,2\nBakery,3": Refused(1, "If this is a heading, begin it with #"),
     "Bakry,two,rent\nBakery,2\nBakery,3": Refused(1, "If this is a heading, begin it with #"),
@@ -194,7 +194,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Account,Payee,Amount\nSavings,Omar,2": Refused(1, "“Account” and “Payee” could both be the recipients"),
     "Name,Amount,Payee\nInes,2,Omar": Refused(1, "“Name” and “Payee” could both be the recipients"),
     "Name,Wallet,Amount\nOmar,Savings,2": Refused(1, "“Name” and “Wallet” could both be the recipients"),
-    "Books,Omar,5\nMemo,Name,Amount\nRent,Omar,7": Refused(1, "above the heading in line 2"),
+    "Books,Omar,5\nMemo,Name,Amount\nRent,Omar,7": Refused(1, "before the heading on line 2"),
     "Omar; 2,5\nOmar; 1.000": Refused(
         2, "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
     ),

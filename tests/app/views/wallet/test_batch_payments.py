@@ -22,7 +22,7 @@ def find_address(text: str) -> Address:
     for name, address in NAMES.items():
         if text in (name, encode_address(address)):
             return address
-    raise ChainroomError("Nobody has this name.")
+    raise ChainroomError("There is no recipient with this name.")
 
 
 def read(text: str) -> ParsedPayments:

@@ -101,7 +101,7 @@ async def test_shows_signals_and_a_portfolio(start_still: Start, monkeypatch: py
             await pilot.press("escape", "w")
             await app.wait_until(lambda: "WCR" in app.get_text())
             await pilot.press("v", "v", "v")
-            await app.wait_until(lambda: "You have no account yet" in app.get_text())
+            await app.wait_until(lambda: "You don't have an account yet" in app.get_text())
             with monkeypatch.context() as patch:
                 for holder, words in ((account, "shares of pool"), (stranger, "appears on the chain")):
                     patch.setattr(

@@ -143,6 +143,15 @@ async def test_keys_switch_to_another_node_s_mempool(opened: Opened) -> None:
         assert "Waiting 1" in get_text(app)
 
 
+async def test_the_tab_counts_waiting_payments_before_its_list_is_updated(opened: Opened, monkeypatch: Any) -> None:
+    async with opened((120, 36), "asked") as (app, pilot):
+        await press(app, pilot, "4")
+        with monkeypatch.context() as patch:
+            patch.setattr(app.home.get_view()._list_pace, "is_due", lambda *_: False)
+            await press(app, pilot, "left_square_bracket", "left_square_bracket")
+            assert "Waiting 1" in get_text(app)
+
+
 async def test_a_custom_tip_gets_a_quote(opened: Opened) -> None:
     async with opened((120, 36), "healed") as (app, pilot):
         await press(app, pilot, "4")

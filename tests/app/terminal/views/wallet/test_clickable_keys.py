@@ -32,4 +32,4 @@ async def test_a_click_presses_the_key_that_an_explanation_names(tmp_path: Path)
 async def test_one_key_suggests_a_payment_while_coins_are_incoming(tmp_path: Path) -> None:
     async with play(tmp_path, (80, 24)) as player:
         await player.press("s")
-        await player.see("Not yet: your coins arrive with the next block.")
+        await player.see("Your coins won't arrive until the next block.")

@@ -513,7 +513,7 @@ async def test_a_time_locked_account_is_restored_from_the_paper_backup(home: Pat
         await choose(player, "delete_wallet")
         await player.see("“Piggy”")
         await fill(player, "delete")
-        await player.see("no wallet yet")
+        await player.see("have a wallet yet")
 
         await player.press("r")
         await player.expect(RestoreWallet)
@@ -634,7 +634,7 @@ async def test_two_wallets_pay_from_a_multisig_account(home: Path, size: tuple[i
         await player.expect(ProposalDialog)
         await player.see("Omar (this wallet)")
         await player.press("s")
-        await player.see("It has enough signatures")
+        await player.see("The payment has enough signatures")
         await player.sign()
         await player.home_again()
         wallets.switch(wallets.list_wallets()[0])

@@ -63,7 +63,7 @@ async def test_a_wallet_that_has_changed_sides_says_so_warns_of_a_used_nonce_and
         await player.sign()
         player.app.submit(parse_fault("stop n00"))
         await player.advance(1)
-        await player.see("n00 is off, so this is what n01 knows.")
+        await player.see("n00 is off, so this is n01's view.")
         await player.pay("Omar", "6")
         await player.see("Your payment through n00 has the same nonce")
         await player.press("escape", "f4")

@@ -96,7 +96,7 @@ async def test_each_mistake_gets_a_sentence_and_the_form_keeps_its_content(tmp_p
         await check_refusal(player, "2.501 PZZ", "PZZ has only 2 decimals.")
         await check_refusal(player, "10.01 PZZ", "You have only 10 PZZ.")
         await check_refusal(player, "max GLD", "This account has no GLD to pay with.")
-        await check_refusal(player, "1 PZZ", "can't carry a memo", memo="lunch")
+        await check_refusal(player, "1 PZZ", "can't have a memo", memo="lunch")
         await check_refusal(player, "1 PZZ", "PZZ refuses this transfer", to="0x" + "0" * 40)
         await check_refusal(player, "1", "Maya is the sender", to="Maya")
         await player.press("escape")

@@ -61,7 +61,7 @@ async def test_other_payments_leave_a_signed_one_alone(home):
         await write(player, "")
         await player.expect(Dialog)
         await fill(player, str(home / "unsigned.json"))
-        await player.see("It has enough signatures")
+        await player.see("The payment has enough signatures")
         await player.sign()
         assert list_stored(player, home) == [8]
 
@@ -100,7 +100,7 @@ async def test_cancelling_a_multisig_list_shows_all_its_payments(home):
         await write(player, "Baker, 4\nSam, 9")
         await player.expect(ProposalDialog)
         await player.press("s")
-        await player.see("It has enough signatures")
+        await player.see("The payment has enough signatures")
         await player.press("enter")
         await player.see("→ Sam")
         await player.press("x")

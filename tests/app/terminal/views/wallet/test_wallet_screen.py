@@ -149,11 +149,11 @@ async def test_shows_a_shop_when_to_hand_over_the_goods(home: Path) -> None:
         await ask("to cancel")
         await player.press("right_square_bracket", "v", "v")  # the accounts have the focus, and no payment was selected
         await player.see("▸ Maya")
-        await ask("+20 ← Customer: pending", "Don't hand the goods over yet", "can simply cancel it")
+        await ask("+20 ← Customer: pending", "Don't hand over the goods yet", "can simply cancel it")
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
-        await ask("Don't hand the goods over yet: wait for 5 more blocks", "and you get nothing")
+        await ask("Don't hand over the goods yet: wait for 5 more blocks", "and you get nothing")
         await player.advance_until(lambda: player.payments[0].state == "final")
-        await ask("Yes, hand the goods over")
+        await ask("Yes, you can hand over the goods")
         player.wallet.form.fees.focus()
         await ask("the same for 5 coins")
 
@@ -216,7 +216,7 @@ async def test_reports_invalid_input_while_typing(home: Path) -> None:
             ("cr1qy0m2…ctm5", "1", "", "This address is shortened"),
             ("Omar", "1.0000000001", "", "at most 9 decimals"),
             ("Omar", "0", "", "greater than zero"),
-            ("Omar", "1000", "", "You can spend 100"),
+            ("Omar", "1000", "", "but you have 100"),
             ("Omar", "1", "\u202eevil", "control character"),
             ("Omar", "1", "1 " + " 2 ".join(PHRASE.split()), "a recovery phrase: anyone could take its coins"),
             ("Omar", "1", f"pw: {PASSWORD}!", "it contains your password"),
@@ -587,7 +587,7 @@ async def test_a_simulated_customer_pays_what_is_requested(home: Path, scenario:
         await player.press("Q")
         await player.expect(ReceiveDialog)
         await player.press("f3")
-        await player.see("In a class, the others")
+        await player.see("In a class, your classmates")
 
 
 async def test_an_attack_reverses_a_payment_to_the_user(home: Path) -> None:
@@ -667,7 +667,7 @@ async def test_reports_and_keeps_an_unreadable_wallet_file(home: Path) -> None:
     (home / "wallet.json").write_text("{broken")
     async with play(home) as player:
         await player.press("3")
-        await player.see("This wallet file cannot be read", "Press r to restore its keys from the phrase")
+        await player.see("This wallet file cannot be read", "Press r to restore it from the recovery phrase")
         assert "wallet.jsonisnotJSON" in "".join(player.text.split()), "wherever the folder's name breaks the line"
         await player.press("w")
         await player.pause()
