@@ -80,7 +80,9 @@ class DryRun(NamedTuple):
 def build_create(artifact: Artifact, arguments: Sequence[Any], value: int = 0) -> Create:
     """Return the action that deploys a contract. Raises InvalidInput naming the invalid argument."""
     if artifact.links:
-        raise InvalidInput("bytecode", f"needs {', '.join(artifact.links)}", "code whose libraries are linked")
+        links = ", ".join(artifact.links)
+        sentence = f"This contract can't be deployed until it is linked to {links}."
+        raise InvalidInput("bytecode", f"needs {links}", "code whose libraries are linked", sentence=sentence)
     return Create(value, artifact.bytecode + encode_arguments(artifact.abi.constructor.inputs, arguments))
 
 
@@ -123,7 +125,7 @@ def describe_call(
     if isinstance(action, Create):
         artifact = library.find_creating(action.code)
         holders = adapt_holders(holders, artifact)
-        rows = [CallRow("deploys", artifact.name if artifact else f"unknown code of {len(action.code)} bytes")]
+        rows = [CallRow("deploys", artifact.name if artifact else f"{len(action.code)} bytes of unknown code")]
         if artifact is not None:
             function = artifact.abi.constructor
             data = bytes(SELECTOR_BYTES) + action.code[len(artifact.bytecode) :]
@@ -138,7 +140,7 @@ def describe_call(
             CallRow("contract", contract.name if contract else "none yet"),
             CallRow("", holders.write(action.contract)),
         ]
-        unnamed = "a function that chainroom does not know" if data else "no function: it only sends coins"
+        unnamed = "an unrecognised function" if data else "no function: it only sends coins"
         rows.append(CallRow("calls", function.name if function else unnamed))
     try:
         values = function.decode_call(data) if function else ()
@@ -240,4 +242,5 @@ def read_result(result: Result, function: Function, abi: Abi, holders: Holders |
     try:
         return function.decode_output(result.output)
     except InvalidEncoding as error:
-        raise InvalidInput("answer of the contract", error.value, error.allowed) from None
+        sentence = "The contract returned data that doesn't match the function's return type."
+        raise InvalidInput("answer of the contract", error.value, error.allowed, sentence=sentence) from None

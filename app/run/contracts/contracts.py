@@ -354,7 +354,7 @@ def describe_call(interaction: Interaction, contract: Deployed, holders: Holders
     elif action.recipient:
         text = f"within a call to {holders.describe(action.recipient)}"
     else:
-        text = "while another contract was deployed"
+        text = "while deploying another contract"
     if not interaction.receipt.is_success:
         output = interaction.receipt.output
         write = partial(write_value, holders=holders)

@@ -21,7 +21,7 @@ class Misfit(NamedTuple):
 def find_misfit(creation: bytes, runtime: bytes, gas_limit: int) -> Misfit | None:
     """Return a misfit if sending and storing the code exceeds a block's gas, or does with the constructor's writes."""
     least = compute_intrinsic_gas(Create(0, creation)) + CODE_BYTE * len(runtime)
-    holds = f"A block of this run holds {format_count(gas_limit)}."
+    holds = f"This run's block gas limit is {format_count(gas_limit)}."
     if least > gas_limit:
         reason = f"This contract is too large: it needs at least {format_count(least)} gas. {holds}"
         return Misfit(True, "too large", reason)

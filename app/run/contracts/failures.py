@@ -43,7 +43,7 @@ def explain_refusal(
     if error.rule == "evm/intrinsic-gas" and message.target is None:
         return _explain_size(message)
     if error.rule == "evm/intrinsic-gas":
-        return error.message, "", "What to do: send less data; this is too much for a block of this run."
+        return error.message, "", "What to do: send less data; this is too much for one block in this run."
     return error.message, "", ""
 
 
@@ -69,7 +69,7 @@ def explain_failure(
     if result.error is Halt.OUT_OF_GAS:
         if message.target is None:
             return *_explain_size(message), None
-        problem = f"out of gas: it needs more than the {format_count(message.gas)} gas in a block of this run"
+        problem = f"out of gas: it needs more than the {format_count(message.gas)} gas that a block allows in this run"
         return (
             problem,
             "",
@@ -93,9 +93,9 @@ def _explain_size(message: Message) -> Words:
     """Explain that a contract is too large for this run's blocks, and where it would fit."""
     problem = f"the contract is too large for this run's blocks, which hold {format_count(message.gas)} gas"
     if message.gas >= LARGE_BLOCK_GAS:
-        advice = f"do less in the constructor; the code can have at most {MAX_CODE_BYTES} bytes."
+        advice = f"do less in the constructor; the code is limited to {MAX_CODE_BYTES} bytes."
     else:
-        advice = f"open {LARGE_BLOCKS}, whose blocks have room for it."
+        advice = f"open {LARGE_BLOCKS}, whose blocks are large enough."
     return problem, "", f"What to do: {advice}"
 
 

@@ -71,7 +71,7 @@ def read_own(on_notice: Notice = log_notice) -> tuple[dict[str, Artifact], dict[
     try:
         database = read_database(get_home() / FILE, CONTRACTS)
     except StorageError as error:
-        on_notice(describe_damage(error, "the contracts of your own"))
+        on_notice(describe_damage(error, "your own contracts"))
         return {}, {}
     artifacts = {}
     for name, document in (get_document(database, "artifacts") or {}).items():

@@ -57,7 +57,7 @@ def build_preview(
     warnings = find_warnings(action, effects, find_acquaintances(world, own, at_us), own, holders)
     sentences = effects.describe(holders.describe)
     if not sentences and isinstance(action, Call | Create):
-        sentences = ("You pay only the fee, and receive no coins or tokens.",)
+        sentences = ("You pay only the fee and receive no coins or tokens.",)
     elif not sentences and action.amount and not effects.failure:
         sentences = ("You pay yourself, so only the fee leaves the account.",)
     return Preview(sentences, warnings, effects.gas_used)

@@ -87,7 +87,7 @@ def _sign(raw: int, bits: int) -> int:
 def _describe_text(word: int, may_be_long: bool) -> str:
     data = word.to_bytes(WORD_BYTES)
     if may_be_long and word & 1:
-        return f"a text of {format_integer(word >> 1)} bytes"
+        return f"{format_integer(word >> 1)} bytes of text"
     if may_be_long:
         data = data[: min(data[-1] // 2, WORD_BYTES - 1)]
     return f'"{clean(data.rstrip(bytes(1)).decode(errors="replace"), 40)}"'

@@ -70,7 +70,11 @@ def parse_later(text: str, now_s: int) -> int:
         then_s = read_timestamp(f"now + {span}", now_s)
     if then_s is None or not 0 <= then_s - now_s <= MAX_LATER_S:
         allowed = f"a span such as 3 days or 90 minutes, up to 1000 years, or a timestamp from {now_s} on"
-        raise InvalidInput("when", clean(text, 60), allowed)
+        sentence = (
+            f"Under “when”, enter a duration of up to 1000 years, such as 3 days or 90 minutes, "
+            f"or a timestamp of {now_s} or later."
+        )
+        raise InvalidInput("when", clean(text, 60), allowed, sentence=sentence)
     return then_s - now_s
 
 

@@ -41,7 +41,8 @@ Resolve = Callable[[str], Address | None]
 def parse_value(kind: AbiType, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:
     """Parse a value. Raises InvalidInput with the format that the type accepts."""
     if len(text) > MAX_TEXT:
-        raise InvalidInput("length of the value", len(text), f"at most {MAX_TEXT} characters")
+        sentence = f"The value is too long. Use at most {MAX_TEXT} characters."
+        raise InvalidInput("length of the value", len(text), f"at most {MAX_TEXT} characters", sentence=sentence)
     if isinstance(kind, Elementary):
         return _parse_elementary(kind, text, ledger, resolve)
     opening = "[" if isinstance(kind, Array) or text.lstrip()[:1] == "[" else "("  # Remix writes tuples as lists
@@ -113,7 +114,7 @@ def split_items(kind: AbiType, text: str, opening: str) -> list[str]:
         current += char
     if quoted or closing:
         unclosed = "quotation mark" if quoted else closing[-1]
-        raise _refuse(kind, text, f"a closing {unclosed}")
+        raise _refuse(kind, text, f"a closing {unclosed}", f"Add a closing {unclosed}.")
     if current.strip() or items:
         items.append(current)
     stripped = (item.strip() for item in items)
@@ -167,7 +168,8 @@ def _parse_address(kind: Elementary, text: str, resolve: Resolve) -> bytes:
         allowed = f"cr1q…, 0x and {2 * ADDRESS_BYTES} hexadecimal digits, or a name you know"
         [mistake] = error.list_mistakes()
         detail = f" ({mistake.key}: {mistake.allowed})" if text.lower().startswith("cr1") else ""
-        raise _refuse(kind, text, allowed + detail) from None
+        advice = f"Enter a known name, a cr1q… address, or 0x and {2 * ADDRESS_BYTES} hexadecimal digits{detail}."
+        raise _refuse(kind, text, allowed + detail, advice) from None
 
 
 def _parse_bytes(kind: Elementary, text: str) -> bytes:
@@ -178,8 +180,11 @@ def _parse_bytes(kind: Elementary, text: str) -> bytes:
     return bytes.fromhex(text[2:])
 
 
-def _refuse(kind: AbiType, text: str, allowed: str) -> InvalidInput:
-    return InvalidInput(f"value of type {name_type(kind)}", clean(text, 60), allowed)
+def _refuse(kind: AbiType, text: str, allowed: str, advice: str = "") -> InvalidInput:
+    name, value = name_type(kind), clean(text, 60)
+    problem = f"'{value}' is not a valid {name}." if value else "The value is missing."
+    sentence = f"{problem} {advice or f'Enter {allowed}.'}"
+    return InvalidInput(f"value of type {name}", value, allowed, sentence=sentence)
 
 
 def name_type(kind: AbiType) -> str:

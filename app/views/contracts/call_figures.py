@@ -14,7 +14,7 @@ from app.run.address_holders import Holders
 from app.views.contracts.function_calls import NEVER_REACHED, Note, Statement, Stop
 
 THIEF: Final = "the thief"
-_NOT_RUN: Final = "Nobody has called this function in this form yet."
+_NOT_RUN: Final = "This version of the function hasn't been called yet."
 
 
 class Replay(NamedTuple):
@@ -84,13 +84,13 @@ class Replay(NamedTuple):
         call = f"Call {stop.call + 1}"
         paid = self._format(sum(stop.payments))
         if stop.is_return and stop.has_failed:
-            return f"{call} fails with the call inside it. Its payment is undone, so {caller} has nothing."
+            return f"{call} fails along with its inner call. Its payment is undone, so {caller} gets nothing."
         if stop.is_return:
-            return f"Only now do the calls finish, the first one last. They have paid {caller} {paid}."
+            return f"Only now do the calls finish, in reverse order. They have paid {caller} {paid}."
         if stop.has_failed and any(end.is_return and end.has_failed and end.call in stop.waiting for end in self.stops):
-            return f"{call} fails. That is about to undo the {paid} that {caller} has been paid."
+            return f"{call} fails. This will undo the {paid} that {caller} has been paid."
         if stop.has_failed:
-            return f"{call} fails, and pays {caller} nothing. {self._format(stop.balance)} coins are left."
+            return f"{call} fails and pays {caller} nothing. {self._format(stop.balance)} coins are left."
         if stop.has_ended or not stop.payments:
             return f"{call} pays {caller} {paid}."
         books = "has already" if stop.has_written else "still hasn't"
@@ -113,7 +113,7 @@ class Replay(NamedTuple):
         caller = Holder("caller", caller_label, state, Slot(1), f"+{self._format(paid)}", piles=piles)
         flow = Flow("paid", self._format(paid), state, contract.id, caller.id, payments=len(stop.payments))
         return FlowsFigure(
-            sentence=f"{label} holds {contract.balance}, and has paid {name} {flow.label}.",
+            sentence=f"{label} holds {contract.balance} and has paid {name} {flow.label}.",
             holders=(contract, caller if paid or self._is_thief(stop) else replace(caller, state="plain")),
             flows=(flow if paid else replace(flow, shape="unpaid", state="pending"),),
         )

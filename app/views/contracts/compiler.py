@@ -62,7 +62,8 @@ def compile_vyper(source: str, name: str = "contract", python: str = sys.executa
     if len(source.encode()) > MAX_SOURCE_BYTES:
         raise InvalidInput("size of the source", len(source.encode()), f"at most {MAX_SOURCE_BYTES} bytes")
     if not name.isidentifier():
-        raise InvalidInput("name of the contract", name, "letters, digits and _")
+        sentence = "A contract's name must use only letters, digits and underscores, and can't start with a digit."
+        raise InvalidInput("name of the contract", name, "letters, digits and _", sentence=sentence)
     answer = _run(source, name, python)
     try:
         failure = msgspec.json.decode(answer, type=_Failure)

@@ -76,8 +76,8 @@ def describe_source(debugger: Debugger) -> str:
     """Return the title of the source: its file, and the contract's gas that no line shows."""
     file = find_file(debugger)
     if file is None:
-        return "Opcodes · no source is known"
-    title = f"{clean(file.name, 40)} · gas of each line"
+        return "Opcodes · no source available"
+    title = f"{clean(file.name, 40)} · gas per line"
     unmapped = debugger.sources.compute_gas(debugger.call.code).get(None)
     return f"{title} · {format_count(unmapped)} {UNMAPPED}" if unmapped else title
 
@@ -85,7 +85,7 @@ def describe_source(debugger: Debugger) -> str:
 def _build_line_field(debugger: Debugger) -> NamedValue:
     line = debugger.sources.find_line(debugger.index)
     if line is None:
-        note = "no line is known for it" if debugger.sources.has_source(debugger.call) else "no source"
+        note = "no matching source line" if debugger.sources.has_source(debugger.call) else "no source"
         return NamedValue("line", "line", UNMAPPED, "warning", note=note)
     frame = debugger.sources.get(debugger.index).frame
     return NamedValue("line", "line", clean(str(line), 60), note=clean(frame.function.name, 60) if frame else "")
@@ -167,7 +167,7 @@ def describe_outcome(debugger: Debugger, holders: Holders) -> str:
     if result.output:
         return f"reverted{doubt}: {debugger.library.explain_revert(result.output, abi, holders)}"
     cause = find_cause(debugger.sources)
-    return f"reverted{doubt}: {cause.text if cause else 'the contract gives no reason'}"
+    return f"reverted{doubt}: {cause.text if cause else 'no reason given'}"
 
 
 def describe_word(word: int, holders: Holders) -> str:

@@ -31,4 +31,4 @@ def explain_ether(text: str, ledger: LedgerParameters) -> str:
     """Return a warning if a source or a typed value counts in ether, and the run doesn't."""
     if is_in_ether(ledger) or not _AMOUNT.search(blank_comments(text)):
         return ""
-    return f"In this run, 1 ether is a billion coins. In the scenario {WORKSHOP}, it is one coin."
+    return f"In this run, 1 ether is a billion coins. In the {WORKSHOP} scenario, it is one coin."

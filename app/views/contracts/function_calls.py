@@ -97,7 +97,8 @@ def read_statements(artifact: Artifact, function: str) -> tuple[Statement, ...]:
     artifact.abi.get_function(function)
     found = read_outline(artifact.sources).list_named(function)
     if not found:
-        raise InvalidInput("function", function, f"one that has source lines in {artifact.name}")
+        sentence = f"The source of {artifact.name} has no function called '{function}'."
+        raise InvalidInput("function", function, f"one that has source lines in {artifact.name}", sentence=sentence)
     lines = tuple(artifact.source.splitlines())
     texts = find_texts(lines)
     span = found[0].span

@@ -49,5 +49,5 @@ def explain_missing(contract: Artifact, own: Mapping[str, Artifact], found: Mapp
     name = next((name for name in contract.links if name not in found), None)
     if name is None:
         return ""
-    where = "it is in your list" if name in own else "open its artifact or source, too"
+    where = "it is in your list" if name in own else "start by opening its artifact or source"
     return f"{contract.name} calls the library {name}. Deploy {name} first: {where}."

@@ -41,12 +41,12 @@ KIND_WORDS: Final[dict[HolderKind, str]] = {
     "other wallet": "an account in another of your wallets",
     "address book": "in your address book",
     "watched": "a watch-only address; your wallet has no key for it",
-    "participant": "a participant of this class",
+    "participant": "a participant in this class",
     "person": "a simulated person who sends and receives payments",
     "miner": "receives a node's rewards",
-    "member": "a member of this network, who signs for its node",
+    "member": "a member of this network that signs for its own node",
     "contract": "an account controlled by its code",
-    "faucet": "gives away the simulated coins with which the network began",
+    "faucet": "gives away the simulated coins that the network started with",
 }
 
 
@@ -134,7 +134,7 @@ def _build_fields(
         fields.append(NamedValue("code", "contract", f"{size} of code", "accent", note=since, entity=made))
         fields += build_contract_fields(contract)
         if (token := get_token(world, address, at_us)) is not None:
-            fields.append(NamedValue("token", "calls itself", token.title, "accent", note="its own words"))
+            fields.append(NamedValue("token", "calls itself", token.title, "accent", note="unverified"))
     return [
         *fields,
         NamedValue(
@@ -173,13 +173,13 @@ _REWARDS: Final = Explanation(
     "for uncles.",
 )
 _PAYMENTS: Final = Explanation(
-    "Payments", "", (), "All transactions that involve the address and were submitted by this moment."
+    "Payments", "", (), "All transactions that involve the address and have been submitted so far."
 )
 _BYTES: Final = Explanation(
     "The bytes",
     "",
     (),
-    "The address as stored on the chain, in Ethereum's notation. Its capital letters are a checksum (EIP-55).",
+    "The address as stored on the chain, in Ethereum's notation. Its capitalisation acts as a checksum (EIP-55).",
 )
 
 

@@ -185,7 +185,7 @@ def build_transactions_table(world: World, holders: Holders, record: BlockRecord
 _NODE_COLUMNS: Final = (
     Column("node", 6),
     Column("place", 10, is_flexible=True),
-    Column("has it since", 13, "right"),
+    Column("received at", 13, "right"),
     Column("delay", 10, "right"),
     Column("from", 6),
 )
@@ -354,7 +354,7 @@ def _explain_hash(world: World, record: BlockRecord) -> Explanation:
     text = (
         "Read as a number, the hash must not be above the target, so it begins with zeros. The miner tried one nonce "
         "after another until it found such a hash. Any change to the block changes the hash, and the search starts "
-        f"again. To save time, the simulator uses a target {scale} times easier; the waiting times are unaffected."
+        f"again. To save time, the simulator uses a target that is {scale} times easier. Waiting times are the same."
     )
     return Explanation("The hash meets the target", presentation.explained["proposer"][0], tuple(numbers), text)
 
@@ -413,7 +413,7 @@ def _build_money_fields(world: World, record: BlockRecord, at_us: TimeUs) -> lis
         ("burned", burned),
         ("next halving", f"at #{(record.height // interval + 1) * interval}"),
     )
-    text = "The subsidy consists of new coins, and halves at fixed heights. Senders pay the tips."
+    text = "The subsidy consists of new coins and halves at fixed heights. Senders pay the tips."
     known = KnownChain(world, at_us)
     why = Explanation("The block's reward", "ledger/subsidy", numbers, f"{describe_earning(known, record)} {text}")
     return [
@@ -434,7 +434,7 @@ def _build_reward(known: KnownChain, record: BlockRecord) -> NamedValue:
         case "uncle":
             note = f"as an uncle in #{credit.block.height}"
         case "possible uncle":
-            note = "unpaid; an uncle may get a part"
+            note = "unpaid; an uncle may get some"
         case "unpaid":
             note = "lost with the block" if known.get_status(record) == "lost" else "if the block stays"
     return NamedValue(

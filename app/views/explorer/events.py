@@ -43,7 +43,7 @@ def build_event_list(simulation: Simulation, _holders: Holders, at_us: TimeUs) -
     fields = (
         NamedValue("events", "events", format_count(count)),
         NamedValue(
-            "digest", "digest", simulation.history.compute_digest().hex(), "muted", note="of the whole run so far"
+            "digest", "digest", simulation.history.compute_digest().hex(), "muted", note="for the whole run so far"
         ),
     )
     title = f"Events {format_count(count)}"
@@ -56,7 +56,9 @@ def build_event_list(simulation: Simulation, _holders: Holders, at_us: TimeUs) -
         name_entity=lambda index: Entity("event", index),
         empty="Nothing has happened yet",
     )
-    meaning = "Every record of the run's history, in order. Two runs with the same records have the same digest."
+    meaning = (
+        "This lists every record in the run's history, in order. Two runs with the same records have the same digest."
+    )
     return Listing(f"● {plural(count, 'event')}", meaning, fields, table)
 
 
@@ -90,7 +92,7 @@ def build_event_page(simulation: Simulation, _holders: Holders, index: int, at_u
         entity = Entity(kind, record.subject) if kind is not None else None
         fields = (*fields, NamedValue("subject", "about", record.subject.hex(), "accent", entity=entity))
     digest = simulation.history.short_digests[index * 4 : index * 4 + 4].hex()
-    note = "its first bytes, after this event"
+    note = "first bytes, as of this event"
     has_next = index + 1 < len(records) and records[index + 1].time_us <= at_us
     return Page(
         title=f"Event {format_count(index + 1)}: {title}",

@@ -59,7 +59,7 @@ def build_light_client(simulation: Simulation, _holders: Holders, at_us: TimeUs)
         NamedValue("bytes", "keeps about", format_bytes(size * count), note=f"{size} B per header"),
         NamedValue("seal", "checks", get_presentation(world).seal),
         NamedValue("trust", "trusts", "that blocks were executed correctly; that it knows the best branch"),
-        NamedValue("genesis", "begins with", world.tree.records[0].hash.hex(), "muted", note="known beforehand"),
+        NamedValue("genesis", "starts from", world.tree.records[0].hash.hex(), "muted", note="known in advance"),
     )
     headers = index.get_branch(head)[head.height :: -1]
     title = f"Headers {format_count(count)}"

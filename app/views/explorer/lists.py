@@ -69,7 +69,7 @@ def build_rich_list(simulation: Simulation, holders: Holders, at_us: TimeUs) -> 
     richest = sum(balance for balance, _ in ranked[:10])
     fields = (
         NamedValue("accounts", "accounts", format_count(len(ranked)), note="with a balance"),
-        NamedValue("total", "together", format_coins(total, world.setup.ledger), "strong", note=after),
+        NamedValue("total", "total", format_coins(total, world.setup.ledger), "strong", note=after),
         NamedValue("ten", "richest ten", f"{richest * 1000 // max(1, total) / 10:.1f} %", note="of the total supply"),
     )
     title = f"Accounts {format_count(len(ranked))}"
@@ -130,7 +130,7 @@ def build_double_spends(simulation: Simulation, holders: Holders, at_us: TimeUs)
     )
     meaning = (
         "A chain accepts each nonce of an account only once, so it can include only one of the two transactions. "
-        "Another branch may include the other one. That is how merchants who do not wait for confirmations are cheated."
+        "Another branch may include the other one. This is how merchants who don't wait for confirmations get cheated."
     )
     return Listing(f"✗ {plural(len(pairs), 'pair')}", meaning, fields, table)
 
@@ -163,7 +163,7 @@ def build_contract_list(simulation: Simulation, holders: Holders, at_us: TimeUs)
         )
 
     fields = (NamedValue("contracts", "contracts", format_count(len(found)), note=f"after block #{head.height}"),)
-    empty = "No contracts yet. Create one from the gallery (Contracts, 5)"
+    empty = "No contracts yet. Deploy one from the library (Contracts, 5)"
     table = Table(
         title=f"Contracts {len(found)}",
         columns=_CONTRACTS,

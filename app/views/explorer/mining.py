@@ -196,13 +196,15 @@ class Race:
         if self._interval_us is None:
             lead = f"Nobody mines until you press {name_key('do.mine')}, which lets the selected miner find a block."
         elif self._running:
-            lead = f"Any attempt can win, and near misses don't count. The miners have {format_hashes(self._total)}/s."
+            lead = (
+                f"Any attempt can win, and near misses don't count. The total rate is {format_hashes(self._total)}/s."
+            )
         else:
             lead = "No block will be found until a miner is running again."
         real = self.next.real_work
         simulated = f"a simulated block takes {format_hashes(self.next.work)}"
         if real == 1:
-            return f"{lead} Scaled: {simulated}, but this run computes none, and accepts any hash."
+            return f"{lead} Scaled: {simulated}, but this run skips the work and accepts any hash."
         if real >= self.next.work:
             return f"{lead} The hashes are real, and one in {format_count(real)} meets the target."
         easier = f"These hashes are real, but use an easier target: 1 in {format_count(real)} meets it."
@@ -224,7 +226,7 @@ _REASONS: Final[dict[Status, str]] = {
     "off": "This node is switched off, so it isn't mining.",
     "waits": "In this run, a block is mined only when you ask for one.",
     "not allowed": "This node doesn't have permission to make blocks.",
-    "dishonest": "This miner breaks the rules, and may be working on blocks that nobody else has seen.",
+    "dishonest": "This miner is breaking the rules and may be working on blocks that nobody else has seen.",
     "at work": "In this run, any hash meets the target, so no attempt fails. The winner is chosen at random.",
 }
 
@@ -245,7 +247,7 @@ def describe_turn(world: World, at_us: TimeUs) -> tuple[str, tuple[NamedValue, .
     """Return how the next block comes about without a race, and what the Consensus page says about whose turn it is."""
     presentation = get_presentation(world)
     rule = presentation.explained["proposer"][1]
-    more = f"Press {name_key('go.consensus')} to watch that on the Consensus page."
+    more = f"Press {name_key('go.consensus')} to watch this on the Consensus page."
     sentence = f"{presentation.title} has no mining race to show. {rule} {more}"
     node = Liveness(world, at_us, get_canonical(world, at_us)).find_strongest()
     if node is None:

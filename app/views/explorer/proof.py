@@ -103,7 +103,7 @@ def build_proof_page(proof: Proof) -> Page:
     count = len(proof.verdict.steps)
     if verdict.is_good:
         state = f"✓ Proven: {proof.proven}"
-        result = f"✓ all {plural(count, 'step')} hold"
+        result = f"✓ all {plural(count, 'step')} pass"
     else:
         state = "✗ Not proven: the changed digit was detected"
         result = f"✗ step {count} fails: {verdict.steps[-1].name}"
@@ -111,9 +111,9 @@ def build_proof_page(proof: Proof) -> Page:
     tone: Tone = "good" if verdict.is_good else "bad"
     text = (
         "Each step hashes part of the document and checks the result. Anyone with the hash of the block can repeat "
-        "this. No other transaction or balance gives the same hashes."
+        "this. No other transaction or balance produces the same hashes."
     )
-    trusted = "".join(f" On trust: {assumption}." for assumption in verdict.trusted)
+    trusted = "".join(f" Taken on trust: {assumption}." for assumption in verdict.trusted)
     return Page(
         title="Proof",
         state=state,

@@ -110,5 +110,5 @@ def _explain_header(record: BlockRecord, head: BlockRecord) -> Explanation:
         ("blocks above it", str(head.height - record.height)),
     )
     return Explanation(
-        f"Public header #{record.height}", "", numbers, "This block holds no anchor for the private chain."
+        f"Public header #{record.height}", "", numbers, "This block contains no anchor for the private chain."
     )

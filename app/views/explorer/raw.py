@@ -52,14 +52,14 @@ _MEANINGS: Final = {
         "Identifies which of two possible keys was used to sign. "
         "Legacy transactions add the chain ID to this value (EIP-155)."
     ),
-    "r": "The first half of the signature: a point on the curve secp256k1.",
+    "r": "The first half of the signature: a point on the secp256k1 curve.",
     "s": "The second half of the signature. The sender's address is derived from v, r and s.",
-    "signature": "Ed25519, 64 bytes: a point and a number that only the key's owner can find for these bytes.",
+    "signature": "Ed25519, 64 bytes: a point and a number that only the key's owner can compute for this data.",
     "contract": "The contract that is called.",
     "value": "The number of units sent with the call.",
     "data": "The function and arguments, encoded according to the contract's ABI.",
     "code": "The program that returns the contract's code.",
-    "validator": "The account of the validator.",
+    "validator": "The validator's account.",
     "threshold": "The number of required signatures.",
     "not_before_us": "The virtual time before which the account cannot pay.",
     "parent": "The hash of the previous block, which commits to all earlier blocks.",

@@ -101,7 +101,7 @@ def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
     if height is not None and height > head.height:
         return f"There is no block #{height} at {moment}: the chain has reached #{head.height}."
     if node and int(node[1]) >= world.node_count:
-        return f"There is no node n{node[1]}: this network has n00 to {name_node(world, world.node_count - 1)}."
+        return f"There is no node n{node[1]}: the nodes are n00 to {name_node(world, world.node_count - 1)}."
     if is_address(query) and not _HASH.fullmatch(query):
         try:
             decode_address(query)

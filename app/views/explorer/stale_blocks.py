@@ -60,7 +60,7 @@ def build_stale_blocks(simulation: Simulation, _holders: Holders, at_us: TimeUs)
     undecided = f" · ◌ {len(records) - lost} undecided" if lost < len(records) else ""
     fields = (
         NamedValue("stale", "off the branch", format_count(len(records)), "stale"),
-        NamedValue("published", "published", format_count(published), note="blocks in all"),
+        NamedValue("published", "published", format_count(published), note="blocks in total"),
         NamedValue("share", "share", f"{lost * 1000 // max(1, published) / 10:.1f} %", note="of all blocks are stale"),
     )
     empty = "No stale blocks yet. Partition the network (Network, c) and let both halves find blocks"

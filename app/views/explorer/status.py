@@ -98,15 +98,15 @@ def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
     index = get_index(world)
     if known.is_conflicting(record):
         meaning = (
-            "Some nodes consider this block final, and others a different one. Neither side gives way, so finality "
-            "has failed: only people can decide which chain counts."
+            "Some nodes consider this block final, while others have finalised a different one. Neither side will "
+            "give way, so finality has failed. Only people can decide which chain counts."
         )
         return BlockStatus("pending", 0, "conflict: final for some nodes", meaning, is_conflicting=True)
     if known.get_status(record) == "proposed":
         return BlockStatus("pending", 0, "proposed", get_promise(world).waits)
     if known.get_status(record) == "undecided":
         meaning = (
-            f"It competes with the chain ending in #{head.height} {shorten_hash(head.hash)}. "
+            f"It is competing with the chain ending in #{head.height} {shorten_hash(head.hash)}. "
             "The next blocks will decide "
             "which wins."
         )
@@ -159,7 +159,7 @@ class Status(NamedTuple):
         elif view.state == "pending":
             parts = ["pending", f"seen by {view.nodes_reached} of {plural(world.node_count, 'node')}"]
         elif view.state == "replaced":
-            parts = ["replaced: another transaction has its nonce"]
+            parts = ["replaced: another transaction used its nonce"]
         else:
             parts = [view.state]
         if view.obstacle is not None and view.side is None:

@@ -76,7 +76,7 @@ def open_copy(world: World, node: int, block: BlockRecord, at_us: TimeUs) -> Sto
     if not index.is_on_branch(block, head):
         name = name_node(world, node)
         title = f"#{block.height} {shorten_hash(block.hash)}"
-        return f"{name} does not follow {title}: choose another node with ]"
+        return f"{name} is not following {title}. Press ] to choose another node."
     try:
         return StoredCopy(world, block, index.get_branch(head)[block.height + 1 : head.height + 1])
     except InvalidInput as error:
@@ -180,11 +180,11 @@ def explain_block(copy: StoredCopy, index: int) -> Explanation:
     numbers = (
         ("stored hash", block.hash.hex()[:32] + "…"),
         ("the network's", record.hash.hex()[:32] + "…"),
-        ("named parent", block.header.parent.hex()[:32] + "…"),
+        ("stated parent", block.header.parent.hex()[:32] + "…"),
     )
     verdict = f"refused: {opinion.message}" if opinion.rule else "accepted by every node that checks it"
     return Explanation(
-        f"Block #{record.height} as this node stores it", opinion.rule, numbers, f"It would be {verdict}."
+        f"Block #{record.height} as stored by this node", opinion.rule, numbers, f"It would be {verdict}."
     )
 
 
@@ -203,9 +203,9 @@ def describe_verdict(copy: StoredCopy) -> str:
 
 _LINKS: Final = Explanation(
     "Broken links",
-    text="Each block names the hash of the block before it. A changed payment no longer fits the header of its block, "
+    text="Each block stores the previous block's hash. A changed payment no longer matches its block's header, "
     "so the other nodes refuse this block and all later ones, but the links still hold. Mining the block again gives "
-    "it a new hash. The next block still names the old one: that link is broken.",
+    "it a new hash. The next block still points to the old hash, so that link is broken.",
 )
 
 

@@ -145,7 +145,8 @@ def _build_refused_page(simulation: Simulation, holders: Holders, transaction: H
     clock = format_clock(at_us)
     if refusal is None:
         message = (
-            f"No node had received this transaction by {clock}. Go forward, or press {name_key('go.find')} to search."
+            f"No node had received this transaction by {clock}. "
+            f"Go forward in time, or press {name_key('go.find')} to search."
         )
         return NotThere(title, message)
     rule = refusal.rule

@@ -127,7 +127,7 @@ def _iter_blocks(record: TransactionRecord, status: Status) -> Iterator[Timed]:
         if known.get_status(block) in ("proposed", "undecided"):
             yield _date(NEVER, "◌", f"{title} is undecided", "pending")
         elif block.index not in followed:  # that happened at no one moment, so it has a place but no time
-            outcome = "stayed out of the main chain" if known.has_joined(block) else "was a proposal that failed"
+            outcome = "stayed out of the main chain" if known.has_joined(block) else "was a failed proposal"
             yield block.published_us, Milestone("□", "", f"{title} {outcome}", "stale")
     for number, move in enumerate(network.moves):
         is_usual = move.time_us == move.block.published_us or (not number and is_voted(world))

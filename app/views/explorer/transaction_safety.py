@@ -33,7 +33,7 @@ DECADES: Final = 4
 TITLE: Final = "When was it safe?"
 ASSUMPTIONS: Final = (
     "The theory assumes that the attacker has mined in secret since the payment, "
-    "keeps this hash rate share, and never gives "
+    "keeps this share of the hash rate, and never gives "
     "up. It ignores stale blocks and broken connections, which help attackers. Press ← or → to change the share, and "
     f"{name_key('run.ahead')} to see how often the payment is lost in simulated futures. "
     "The futures include an attacker "
@@ -179,14 +179,14 @@ def _build_chances(
         for time_us, (lost, count) in futures.items()
         if time_us <= at_us
     )
-    text = f"takes it back with a chance of {chance}."
+    text = f"can reverse it with a probability of {chance}."
     if futures:
         lost, count = map(sum, zip(*futures.values(), strict=True))
         is_attacked = any(isinstance(agent, DoubleSpending) for agent in world.consensus.agents.values())
-        text += f" ● {'With the attacker of this run' if is_attacked else 'Without any attacker'},"
-        text += f" It was lost in {lost} of {count} futures."
+        text += f" ● {'With the attacker in this run' if is_attacked else 'With no attacker'},"
+        text += f" it was lost in {lost} of {count} futures."
     return SafetyCurve(
-        lines=(f"An attacker with ◂ {percent} % ▸ of all miners' computing power", text),
+        lines=(f"An attacker with ◂ {percent} % ▸ of the total computing power", text),
         ticks=tuple((decade / DECADES, f"{100 / 10**decade:g} %") for decade in range(DECADES + 1)),
         steps=tuple((step.time_us, _get_depth(chance)) for step, chance in zip(steps, chances, strict=True)),
         why=Explanation(TITLE, "", numbers, ASSUMPTIONS),

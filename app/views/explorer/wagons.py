@@ -19,8 +19,8 @@ HASH_DIGITS: Final = 4
 YOU: Final = "you"
 NO_NAMES: Final[Mapping[str, str]] = MappingProxyType({})
 VERDICTS: Final = {
-    "ledger/parent": "names another parent",
-    "ledger/transactions-root": "not as its header says",
+    "ledger/parent": "wrong parent hash",
+    "ledger/transactions-root": "doesn't match header",
     "ledger/state-root": "wrong balances",
     "ledger/signature": "wrong signature",
     "proof-of-work/target": "hash misses the target",
@@ -30,7 +30,7 @@ VERDICTS: Final = {
 _BREAKS: Final = {
     "ledger/transactions-root": "Block {height}'s payments no longer match its header.",
     "ledger/state-root": "Block {height}'s header no longer matches the balances.",
-    "ledger/signature": "Block {height} has a new header, but the old signature doesn't fit the edited payment.",
+    "ledger/signature": "Block {height} has a new header, but the old signature doesn't match the edited payment.",
     "ledger/nonce": "A payment in block {height} no longer has its sender's next number.",
     "proof-of-work/target": "Block {height}'s hash no longer meets the target.",
 }

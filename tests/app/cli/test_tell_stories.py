@@ -14,22 +14,22 @@ PLOTS = {
     "attack-oracle": ("21m", "spot price", "lent all it had", "reverted"),
     "attack-reentrancy": ("16m", "two banks", "again and again", "reverted"),
     "attack-sandwich": ("22m", "wait in the mempool", "before a careless trade", "minimum output"),
-    "auctions": ("8m", "up for sealed bids", "wins “", "revealed bids was", "lose their deposit"),
-    "classroom-hybrid": ("2m", "for members", "can't show that its entries are true", "is anchored"),
-    "classroom-private": ("9m", "for members", "confidential text", "refused", "may now read", "no longer propose"),
+    "auctions": ("8m", "up for sealed bids", "wins “", "revealed bids was", "unrevealed bids are forfeited"),
+    "classroom-hybrid": ("2m", "members-only", "can't show that its entries are true", "is anchored"),
+    "classroom-private": ("9m", "members-only", "confidential message", "refused", "can now read", "no longer propose"),
     "crowdfunding": ("13m", "pledged", "is funded", "missed its goal"),
-    "dao": ("13m", "proposes", "is rejected", "is accepted", "was executed"),
+    "dao": ("13m", "proposes", "was rejected", "was accepted", "was executed"),
     "escrow": ("8m", "deposited", "accepted deal", "confirmed deal", "disputes deal"),
-    "exchange-pool": ("7m", "pool is open", "worse than the price before", "arbitrageur swapped"),
-    "flash-arbitrage": ("3m", "prices now differ", "without capital took"),
+    "exchange-pool": ("7m", "pool is open", "worse than the previous price", "arbitrageur swapped"),
+    "flash-arbitrage": ("3m", "prices now differ", "with no capital took"),
     "identity": ("8m", "issued a credential", "stayed hidden", "was revoked"),
-    "lending-market": ("12m", "supplied", "borrowed", "anyone may liquidate", "the liquidator repaid"),
+    "lending-market": ("12m", "supplied", "borrowed", "anyone can liquidate", "the liquidator repaid"),
     "payment-channel": ("18m", "channel is open", "one transaction", "two transactions"),
     "shared-house": ("4m", "1 000 shares", "in rent", "shares to", "collected"),
     "stable-coin": ("14m", "locked", "minted", "the keeper burnt"),
     "supply-chain": ("8m", "harvested", "mixed", "sold batch", "recalled batch"),
     "token-launch": ("21m", "sale is open", "bought", "can claim their tokens"),
-    "token-market": ("41m", "five tokens", "has done best", "has minted more"),
+    "token-market": ("41m", "five tokens", "has performed best", "has minted more"),
     "trading-strategies": ("8m", "swapped", "are ahead of"),
     "vault": ("5m", "nothing leaves it", "approved", "Thief proposes", "the vault paid"),
 }
@@ -51,13 +51,17 @@ def test_tells_the_turning_points_and_no_routine(chainroom, name: str) -> None:
     text = " ".join(" ".join(lines).split())
     assert "The network has started" in lines[0]
     assert re.search(".*".join(map(re.escape, plot)), text), text
-    assert not re.search(r"block \d+ with|A fork:", text)
+    assert not re.search(r"block \d+ with|has forked:", text)
 
 
 @pytest.mark.parametrize(
     ("name", "until", "outcome"),
     [
-        ("dao", "6m", "“Plant a row of lime trees” is rejected: 10 members voted, with 500 votes for and 500 against."),
+        (
+            "dao",
+            "6m",
+            "“Plant a row of lime trees” was rejected: 10 members voted, with 500 votes for and 500 against.",
+        ),
         ("auctions", "8m", "for 110 CR. The highest of 6 revealed bids was 134 CR. 3 bids stayed sealed"),
     ],
 )

@@ -79,7 +79,7 @@ DEMONSTRATIONS: Final = {
         "attack-reentrancy", "> … a enter", 0, "", lambda app: "withdraws again" in app.get_text(), 600
     ),
     "old blocks": Demonstration(
-        "classroom", "2 ← ← t enter 9 enter R", 0, "", lambda app: "signature doesn't fit" in app.get_text()
+        "classroom", "2 ← ← t enter 9 enter R", 0, "", lambda app: "signature doesn't match" in app.get_text()
     ),
     "difficulty": Demonstration(
         "classroom", "f s t enter ↓ enter > > >", 2000, "the difficulty has fallen by", is_easier
@@ -115,7 +115,7 @@ async def test_a_fork_uses_two_miners_even_if_the_first_is_the_easternmost(still
         await app.wait_for_run()
         app.play(60)
         await pilot.press("space", "z", "right", "z")
-        assert "A fork: " in build_caption(app.run_shown)
+        assert "The chain has forked: " in build_caption(app.run_shown)
 
 
 async def test_an_old_block_without_payments_says_how_to_change_an_amount(still_app: Any) -> None:

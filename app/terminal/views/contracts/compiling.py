@@ -65,7 +65,7 @@ def _build_import_question(file: Path) -> Dialog:
         f"This source imports a file from outside its project:\n\n{clean(str(file), 300)}\n\n"
         "Allow imports from that folder? If you deploy the contract, anyone who opens the run can read those files."
     )
-    return Dialog(Form(title="Import from another folder", lead=lead, button="Allow", way_back="esc don't read it"))
+    return Dialog(Form(title="Import from another folder", lead=lead, button="Allow", way_back="esc don't allow"))
 
 
 async def _download(app: Program, toolchain: Toolchain, packages: tuple[NpmPackage, ...], report: Report) -> None:
@@ -86,7 +86,7 @@ def _build_question(packages: list[NpmPackage], folder: Path) -> Dialog:
         "",
         *(f"  • {package.title} {package.version} ({package.size_mb} MB, {package.licence})" for package in packages),
         "",
-        f"npm downloads from your usual registry. chainroom checks the hash, and keeps the files in {folder}",
+        f"npm will download from your usual registry. chainroom verifies the files and stores them in {folder}",
     ]
     return Dialog(Form(title="One-time download", lead="\n".join(lines), button="Download", way_back="esc not now"))
 
@@ -99,7 +99,7 @@ async def _choose(app: Program, build: SolidityBuild, name: str) -> Artifact:
         Choice(contract.name, contract.name, f"{format_count(len(contract.runtime))} bytes")
         for contract in build.offered
     ]
-    chosen = await app.push_screen_wait(ChoiceDialog(f"Which of the {len(choices)} contracts?", choices, name))
+    chosen = await app.push_screen_wait(ChoiceDialog(f"Choose one of {len(choices)} contracts", choices, name))
     if chosen is None:
-        raise fail("The source compiles, but no contract was selected.")
+        raise fail("The source compiled, but no contract was selected.")
     return offered[chosen]

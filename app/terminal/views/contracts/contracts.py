@@ -70,7 +70,7 @@ OF_LIBRARY: Final = "library "
 """In a location's subject, it comes before the name of a contract that is not deployed."""
 MOVED: Final = f"You are now in the network “{WORKSHOP}”, where one coin is 1 ether."
 NOT_DEPLOYED: Final = Story("Not deployed in this run. Open the About tab to learn more, or the Use tab to deploy it.")
-OWN_CONTRACT: Final = Story("Your own contract. Call it in the Use tab, and see its logs in the Events tab.")
+OWN_CONTRACT: Final = Story("This is your own contract. Call it in the Use tab, and see its logs in the Events tab.")
 
 
 class ContractsView(Panels, View):

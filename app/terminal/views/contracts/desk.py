@@ -176,7 +176,8 @@ class ContractDesk(ContractForm):
             if _is_number(field) and (amount := self._read_tokens(text)) is not None:
                 return amount
             entity = f"{field.name}, {error.thing}" if field.name else error.thing
-            raise InvalidInput(entity, error.value, error.allowed) from None
+            sentence = f"Check “{field.name}”. {describe_error(error)}" if field.name else describe_error(error)
+            raise InvalidInput(entity, error.value, error.allowed, sentence=sentence) from None
 
     def _find_token(self) -> Token | None:
         """Return the contract as a token, if it is one that has amounts."""
@@ -246,7 +247,7 @@ class ContractDesk(ContractForm):
             return
         height = get_canonical(session.simulation.world, session.cursor_us).height
         texts = self._describe_values(function, values) or ["nothing"]
-        state = f"with the state of block #{height}" if later_s else f"after block #{height}"
+        state = f"using the state at block #{height}" if later_s else f"after block #{height}"
         self._report(["\n".join(texts), "", state], "good", tried, later_s)
 
     def _describe_values(self, function: Function, values: tuple[Any, ...]) -> list[str]:
@@ -295,7 +296,7 @@ class ContractDesk(ContractForm):
             draft = self.app.payments.prepare(account, action, gas_limit=trial.gas_limit)
             if await review_and_send(self.app, draft, note):
                 where = "in this run's list" if isinstance(action, Create) else "under Calls"
-                self.answer(f"Sent. It appears {where} once it is in a block.", "good")
+                self.answer(f"Sent. It will appear {where} once it is in a block.", "good")
                 own = next((artifact for artifact in self._library.own.values() if artifact is self._artifact), None)
                 if isinstance(action, Create) and own is not None:
                     for artifact in (own, *list_products(own, self._library.own.values())):
@@ -362,7 +363,7 @@ class ContractDesk(ContractForm):
 
     def offer_room(self) -> None:
         """Offer to open a run with larger blocks, and coins to deploy the contract."""
-        self._offer_run(LARGE_BLOCKS, "The contract is too large for this run's blocks", "Its blocks have room")
+        self._offer_run(LARGE_BLOCKS, "The contract is too large for this run's blocks", "Its blocks are larger")
 
     def offer_ether(self) -> None:
         """Offer to open a run whose coin is one ether."""
@@ -370,7 +371,7 @@ class ContractDesk(ContractForm):
         self._offer_run(WORKSHOP, "In this run, 1 ether is a billion coins", "A coin is 1 ether", stay)
 
     def _offer_run(self, scenario: str, title: str, merit: str, *others: Choice) -> None:
-        coins = "" if self.app.wallets.account is None else ", and the faucet sends you 100 coins there"
+        coins = "" if self.app.wallets.account is None else ", and the faucet will send you 100 coins"
         dialog = ChoiceDialog(title, [Choice("go", f"open {scenario}", f"{merit}{coins}."), *others])
         self.app.push_screen(dialog, lambda key: self.visit(scenario) if key == "go" else None)
 
@@ -398,7 +399,7 @@ class ContractDesk(ContractForm):
         """Return what a call that succeeds costs, and why the account can't send it, if it can't."""
         assert trial.result is not None
         if account.authority is None:
-            return [], "this account has no key here; choose another under “from”"
+            return [], "this account's key isn't available; choose another under “from”"
         payments = self.app.payments
         draft = payments.prepare(account, action, gas_limit=trial.gas_limit)
         choice = draft.choice.after_trial(trial.result.gas_used, account.authority)

@@ -67,8 +67,8 @@ class ContractEditor(Modal[NewContract]):
     """
     BINDINGS = [
         # priority over the text area, where escape only moves the focus
-        bind("escape", "close", "editor.close", "Close the editor; the draft is kept", priority=True),
-        bind("ctrl+r", "compile", "editor.compile", "Compile, and add it to the library"),
+        bind("escape", "close", "editor.close", "Close the editor and keep the draft", priority=True),
+        bind("ctrl+r", "compile", "editor.compile", "Compile and add to the library"),
         bind("ctrl+l", "switch_language", "editor.language", "Switch between Solidity and Vyper"),
     ]
 
@@ -214,8 +214,8 @@ class ContractEditor(Modal[NewContract]):
 
 
 LEAD = (
-    "Enter the path of a Solidity or Vyper source or of an artifact, or paste Solidity or JSON.\n\n"
-    "Artifacts may come from solc, Vyper, Hardhat, Foundry, Truffle or Remix. To debug line by line, use the file in "
+    "Enter the path to a Solidity file, Vyper file or artifact, or paste Solidity or JSON.\n\n"
+    "Artifacts can come from solc, Vyper, Hardhat, Foundry, Truffle or Remix. To debug line by line, use the file in "
     "build-info (forge build --build-info)."
 )
 NAMELESS = "contract"
@@ -227,7 +227,7 @@ class ArtifactDialog(Dialog):
 
     def __init__(self, ledger: LedgerParameters | None = None) -> None:
         self._ledger = ledger
-        hint = "such as ~/project/Token.sol or out/Token.json"
+        hint = "e.g. ~/project/Token.sol or out/Token.json"
         field = Field("path", "file", hint=hint, take_paste=self._take_paste)
         super().__init__(
             Form(title="Open a contract", lead=LEAD, fields=[field], button="Open", act=self._read, width=84)
@@ -244,7 +244,7 @@ class ArtifactDialog(Dialog):
             text = read_text(path, MAX_BUILD_BYTES)
         except (ChainroomError, ValueError) as error:
             why = error.describe() if isinstance(error, StorageError) else describe_error(error)
-            raise Refused(f"This file couldn't be read: {why}. Check the path, or paste the file's content.") from None
+            raise Refused(f"This file couldn't be read: {why}. Check the path, or paste the file's contents.") from None
         suffix = next((suffix for suffix in (".vy", ".sol", ".json") if has_suffix(path.name, suffix)), path.suffix)
         name = remove_suffix(path.name, suffix)
         if suffix == ".sol" or (suffix != ".vy" and _is_solidity(text)):
@@ -274,7 +274,7 @@ class ArtifactDialog(Dialog):
         chosen = names[0] if names else ""
         if len(names) > 1:
             choices = [Choice(name, name.rpartition(":")[2], name) for name in names]
-            chosen = await self.app.push_screen_wait(ChoiceDialog(f"Which of the {len(names)} contracts?", choices))
+            chosen = await self.app.push_screen_wait(ChoiceDialog(f"Choose one of {len(names)} contracts", choices))
             if chosen is None:
                 raise Refused("No contract was selected. Open the file again, or choose another.")
         artifact = read_artifact(document, chosen)

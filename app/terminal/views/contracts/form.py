@@ -28,7 +28,7 @@ DEPLOY = "deploy"
 """Label of the constructor in the list."""
 _VALUE_ID = "form-value"
 EMPTY = (
-    "The interface of this code is unknown. "
+    "This contract's interface is unknown. "
     f"Press {name_key('contracts.load')} to open its compiled artifact (ABI and bytecode)."
 )
 
@@ -75,7 +75,7 @@ class ContractForm(Vertical):
     ContractForm.-empty #form-buttons { display: none; }
     """
     BINDINGS = [
-        bind("escape", "leave", "form.leave", "Back to the list; your input is kept"),
+        bind("escape", "leave", "form.leave", "Go back to the list and keep your input"),
     ]
     _about: OfRun[tuple[object, ...]] = ()
     """Holds the subject of the answer, once there is one."""

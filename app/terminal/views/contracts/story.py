@@ -32,8 +32,8 @@ class Drawing(CanvasWidget, can_focus=True):
     BINDINGS = [
         bind("up", "scroll_lines(-1)", "drawing.up", "Scroll up"),
         bind("down", "scroll_lines(1)", "drawing.down", "Scroll down"),
-        bind("pageup", "scroll_lines(-8)", "drawing.page-up", "Scroll up by a page"),
-        bind("pagedown", "scroll_lines(8)", "drawing.page-down", "Scroll down by a page"),
+        bind("pageup", "scroll_lines(-8)", "drawing.page-up", "Scroll up one page"),
+        bind("pagedown", "scroll_lines(8)", "drawing.page-down", "Scroll down one page"),
     ]
     lines: reactive[tuple[Line, ...]] = reactive(())
     is_centred: reactive[bool] = reactive(False)

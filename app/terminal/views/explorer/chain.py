@@ -51,7 +51,7 @@ class ChainView(Panels, View):
 
     BINDINGS = [
         *get_bindings("chain"),
-        bind("left", "turn(-1)", "chain.left", "Choose the previous block, even while a list has the focus"),
+        bind("left", "turn(-1)", "chain.left", "Choose the previous block, even when a list has focus"),
         bind("right", "turn(1)", "chain.right", "Choose the next block"),
     ]
     BESIDE = (0, 2)

@@ -10,11 +10,11 @@ from app.terminal.shell.program import Program
 
 LISTS: Final = (
     Choice("events", "Events", "everything that happened, newest first"),
-    Choice("rich", "Rich list", "all accounts, the richest first"),
-    Choice("stale", "Stale blocks", "the blocks that lost a fork"),
+    Choice("rich", "Rich list", "all accounts, richest first"),
+    Choice("stale", "Stale blocks", "blocks on the losing side of a fork"),
     Choice("doubles", "Double spends", "same account, same nonce"),
     Choice("contracts", "List of contracts", "the code on the chain"),
-    Choice("light", "Light client", "headers only, each of them checked"),
+    Choice("light", "Light client", "stores and checks only headers"),
     Choice("public", "Public chain", "where a hybrid network is anchored"),
 )
 

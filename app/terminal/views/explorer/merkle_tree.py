@@ -47,7 +47,7 @@ class MerkleTree(LinesWidget, CanvasWidget, can_focus=True):
     def draw(self, canvas: Canvas) -> None:
         """Draw the leaves around the selected one, and the tree above them."""
         if not self.count:
-            canvas.put(1, 0, "No transactions, no tree", "muted")
+            canvas.put(1, 0, "No transactions, so no tree", "muted")
             return
         size = 1
         while size < self.count and min(2 * size, self.count) * LEAF_CELLS <= canvas.width:

@@ -47,10 +47,10 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
     BINDINGS = [
         bind("up", "move(-1)", "miners.up", "Choose the miner above"),
         bind("down", "move(1)", "miners.down", "Choose the miner below"),
-        bind("pageup", f"move({-PAGE_ROWS})", "miners.pageup", "Go ten miners up"),
-        bind("pagedown", f"move({PAGE_ROWS})", "miners.pagedown", "Go ten miners down"),
+        bind("pageup", f"move({-PAGE_ROWS})", "miners.pageup", "Move up ten miners"),
+        bind("pagedown", f"move({PAGE_ROWS})", "miners.pagedown", "Move down ten miners"),
         bind("enter", "open", "miners.open", "Open the selected miner's page", show=True),
-        bind("question_mark", "screen.why", "miners.why", "Show the whole hash, and what was hashed", show=True),
+        bind("question_mark", "screen.why", "miners.why", "Show the full hash and what was hashed", show=True),
     ]
     race: OfRun[Race | None] = None
     _top = 0

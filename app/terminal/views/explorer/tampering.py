@@ -101,7 +101,7 @@ class TamperPage(Panels, RunScreen):
         world = session.simulation.world
         at_us = session.cursor_us
         record = get_block(world, self._block, at_us)
-        found = open_copy(world, self._node, record, at_us) if record is not None else "this block does not exist yet"
+        found = open_copy(world, self._node, record, at_us) if record is not None else "This block does not exist yet."
         was_missing = self._copy is None
         self._copy, self._problem = (None, found) if isinstance(found, str) else (found, "")
         self._height = 0 if record is None else record.height
@@ -132,7 +132,7 @@ class TamperPage(Panels, RunScreen):
         else:
             holders = get_holders(self.app, copy.world)
             figure = build_figure(copy, holders, self._height, self._payment)
-            heading = f"Tamper with #{copy.records[0].height} as {name_node(copy.world, self._node)} stores it"
+            heading = f"Tamper with #{copy.records[0].height} as stored by {name_node(copy.world, self._node)}"
             notice = (clean(figure.sentence, 300), "$warning") if figure.sentence else (self._invite(copy), "$muted")
             title.update(Content.assemble((heading, "bold"), "\n", notice))
             self._chain.show([figure])
@@ -228,7 +228,7 @@ class TamperPage(Panels, RunScreen):
             self.app.show_notice("All blocks have been mined again." if copy.mined else "Edit a block first.")
             return False
         if not copy.can_mine():
-            self.app.show_notice("This is not possible: each block needs the key of its proposer.", "warning")
+            self.app.show_notice("These blocks can't be remade without their proposers' keys.", "warning")
             return False
         copy.mine_again(index)
         self._height = copy.records[index].height

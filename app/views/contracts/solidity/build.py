@@ -54,7 +54,7 @@ async def choose_compiler(sources: SourceSet, toolchain: tools.Toolchain) -> too
     compiler = await toolchain.choose_compiler(pragmas)
     for pragma in pragmas:
         if not pragma.accepts_series(compiler.version):
-            text = f"This asks for Solidity {pragma.versions}, which {compiler} can't compile: "
+            text = f"This source requires Solidity {pragma.versions}, which {compiler} can't compile: "
             text += toolchain.advise_other_compiler()
             if CURRENT_SERIES.accepts(compiler.version):
                 text += ", or port it to “pragma solidity ^0.8.0;”, where numbers overflow only in “unchecked { … }”"
@@ -83,10 +83,12 @@ async def compile_solidity(
     if errors:
         raise CompileFailed((*read_errors(errors, sources), *map(CompilerProblem, notes)))
     if not build.offered:
-        raise fail("This compiles, but there is no contract to deploy. Interfaces and abstract contracts have no code.")
+        raise fail(
+            "The source compiles, but there is no contract to deploy. Interfaces and abstract contracts have no code."
+        )
     if "optimizer" in settings:
         cause = "the stack was too deep" if "viaIR" in settings else "the code was too large"
-        notes.append(f"Optimized, because {cause}. The debugger can't show local variable names.")
+        notes.append(f"The optimizer was used because {cause}. The debugger can't show local variable names.")
     return build._replace(notes=tuple(notes), warnings=read_warnings(answer, sources))
 
 
@@ -94,7 +96,7 @@ def _list_substitutes(sources: SourceSet, overruled: Sequence[Pragma], compiler:
     notes = []
     if overruled:
         asking = "the pragma" if overruled[0].file == sources.main else overruled[0].file
-        notes.append(f"Compiled with {compiler}, although {asking} asks for {overruled[0].versions}.")
+        notes.append(f"Compiled with {compiler}, although {asking} specifies {overruled[0].versions}.")
     if sources.package is OPENZEPPELIN_4:
         notes.append(f"The imports match OpenZeppelin 4, so {OPENZEPPELIN_4.version} was used.")
     return notes
@@ -109,7 +111,7 @@ def _fits(contract: Artifact, ledger: LedgerParameters) -> bool:
 def check_size(contract: Artifact, max_code_bytes: int) -> None:
     """Raise CompileFailed if the chain would not accept the contract."""
     if len(contract.runtime) > max_code_bytes:
-        size = f"{len(contract.runtime)} bytes of code, and this chain allows {max_code_bytes}"
+        size = f"{len(contract.runtime)} bytes of code, but this chain allows only {max_code_bytes}"
         raise fail(f"{contract.name} has {size}. Move some code into a library or another contract.")
 
 

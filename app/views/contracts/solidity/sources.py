@@ -180,11 +180,11 @@ class SourceSet:
                 return None
             location = _OPENZEPPELIN + location.path
         if self._targets.setdefault((importer.name, name), location) != location:
-            raise _NotImported(f"the compiler would take it for the other {name}. Rename one of them.")
+            raise _NotImported(f"the compiler would confuse it with the other {name}. Rename one of them.")
         unit = None
         if location not in self._names:
             if len(self._units) >= MAX_FILES:
-                raise _NotImported(f"that would make more than {MAX_FILES} files.")
+                raise _NotImported(f"that would exceed the limit of {MAX_FILES} files.")
             own_name = location if isinstance(location, str) else name
             if own_name in self._units:
                 own_name = f"{len(self._units)}/{own_name}"
@@ -206,17 +206,17 @@ class SourceSet:
             return "/".join(console.groups())
         if file is None and (wanted := openzeppelin.parse_import(path)):
             if not wanted.is_available:
-                raise _NotImported("chainroom has versions 4 and 5. Import it from “@openzeppelin/contracts@4/”.")
+                raise _NotImported("only versions 4 and 5 are supported. Import it from “@openzeppelin/contracts@4/”.")
             return wanted
         if "://" in path:
-            raise _NotImported(f"chainroom follows no links. Open it in a browser, and {_PASTE}.")
+            raise _NotImported(f"chainroom doesn't follow links. Open it in a browser and {_PASTE}.")
         return Path(os.path.realpath(file or self._project.root / path))
 
     def _supply(self, name: str) -> str:
         if name in get_console_sources():
             return get_console_sources()[name]
         if self.package is None:
-            raise _NotImported(f"the consoles are {', '.join(get_console_sources())}.")
+            raise _NotImported(f"the available consoles are {', '.join(get_console_sources())}.")
         path = name.removeprefix(_OPENZEPPELIN)
         if path not in self._package_files:
             raise _NotImported(openzeppelin.explain_missing(self.package, path, self._package_files))
@@ -225,7 +225,7 @@ class SourceSet:
     def _read(self, file: Path, name: str, statement: _Import) -> str:
         """Read a resolved file. A source from someone else could name any, and a run would publish it."""
         if file.suffix != ".sol":
-            raise _NotImported(f"only .sol files can, and this leads to {file.name}.")
+            raise _NotImported(f"only .sol files are allowed, but this path points to {file.name}.")
         if not os.path.exists(file):
             if name not in self._origin.carried:
                 raise _NotImported(self._explain_missing(file, statement.path))
@@ -236,9 +236,9 @@ class SourceSet:
 
     def _explain_missing(self, file: Path, path: str) -> str:
         if path.startswith("forge-std/"):
-            return "tests and scripts run in Foundry. To print messages, import “forge-std/console.sol”."
+            return "run tests and scripts in Foundry instead. To print messages, import “forge-std/console.sol”."
         if not IS_POSSIBLE:
-            return f"this tab has no such file, so {_PASTE}."
+            return f"the file isn't available in this browser tab, so {_PASTE}."
         package = _SCOPED_PACKAGE.match(path)
         if package and file == self._project.root / path:
             return f"run “npm install {package[0]}” in {self._project.root}, or {_PASTE}."

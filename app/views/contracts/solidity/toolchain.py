@@ -125,7 +125,7 @@ class SystemToolchain:
             if status or not archives:
                 code = re.search(r"\bcode (\w+)", errors)  # the rest may show a registry's password
                 reason = f" ({code[1]})" if code else ""
-                raise fail(f"npm could not download {package.spec}{reason}. Check your connection, and compile again.")
+                raise fail(f"npm could not download {package.spec}{reason}. Check your connection and compile again.")
             archive = archives[0].read_bytes()
         if not package.is_archive(archive):
             raise fail(f"The copy of {package.spec} from your npm registry had the wrong hash, so it was not used.")
@@ -158,7 +158,7 @@ async def _identify(program: str) -> Compiler:
             async with asyncio.timeout(VERSION_TIMEOUT_S):
                 status, output, errors = await _run_program([program, "--version"], b"", folder)
     except TimeoutError:
-        raise fail(f"{program} took more than {VERSION_TIMEOUT_S} seconds to name its version") from None
+        raise fail(f"{program} took more than {VERSION_TIMEOUT_S} seconds to report its version") from None
     version = re.search(rb"\b0\.\d{1,3}\.\d{1,3}", output)
     if status or version is None:
         raise fail(explain_exit(status, errors) if status else f"the version of {program} cannot be read")

@@ -131,7 +131,7 @@ def _build_plan_fields(reader: ContractReader) -> tuple[NamedValue, ...]:
         for index, step in enumerate(steps[done : done + MAX_STEPS])
     ]
     return (
-        NamedValue("plan", "getting ready", f"{done} of {len(steps)} steps", "pending", note="then people act"),
+        NamedValue("plan", "getting ready", f"{done} of {len(steps)} steps", "pending", note="then people use it"),
         *next_steps,
     )
 
@@ -140,7 +140,7 @@ def _describe_step(step: Deploy | PlannedCall) -> str:
     contract = step.label.replace("_", " ")
     if isinstance(step, Deploy):
         return f"deploys {contract}"
-    return f"calls {step.function} of {contract}" if step.function else f"sends coins to {contract}"
+    return f"calls {step.function} on {contract}" if step.function else f"sends coins to {contract}"
 
 
 def _build_plain_story(reader: ContractReader) -> Story:

@@ -35,7 +35,7 @@ ATTACKS: Final = (
 )
 HEADLINES: Final = (
     "The first answer to get into a block wins; until then, everyone can read it in the mempool.",
-    "The watcher copied the answer from the mempool, paid twice the tip, and got in first.",
+    "The watcher copied the answer from the mempool, paid twice the tip and got in first.",
     "Copying a sealed answer did not help, because only the solver can reveal it.",
 )
 MAX_LINES: Final = 14

@@ -17,7 +17,7 @@ ATTACKS: Final = (
         function="transfer_all",
         is_success=True,
         stop=Breakpoint("round_token", "transfer_all", "unsafe_mul"),
-        clue="2 × 2²⁵⁵ overflows to 0 on the stack, so an empty balance is enough.",
+        clue="2 × 2²⁵⁵ overflows to 0 on the stack, so a balance of zero is enough.",
         due_us=FORGED_US,
         repair="Repaired in integer_fix.vy: `len(receivers) * amount` reverts instead.",
     ),
@@ -28,7 +28,7 @@ ATTACKS: Final = (
         function="transfer_all",
         is_success=False,
         stop=Breakpoint("safe_token", "transfer_all", ""),
-        clue="The product does not fit into 256 bits, so the overflow check reverts.",
+        clue="The product does not fit in 256 bits, so the overflow check reverts.",
         due_us=TRIED_US,
     ),
 )
@@ -39,7 +39,7 @@ HEADLINES: Final = (
 )
 SUMS: Final = (
     "  2 receivers × 2²⁵⁵ tokens each",
-    "= 2²⁵⁶, one more than 256 bits hold",
+    "= 2²⁵⁶, just too big for 256 bits",
     "= 0 in round_token",
     "= a revert in safe_token",
 )

@@ -21,7 +21,7 @@ ATTACKS: Final = (
             "During the flash loan the market reads the price of gold, and the pool now quotes 25 times the old price."
         ),
         due_us=ROBBED_US,
-        repair="Repaired in average_oracle.vy: `self.average` over minutes, not a spot price.",
+        repair="Repaired in average_oracle.vy: `self.average` replaces the spot price.",
     ),
     Exploit(
         title="the average holds",
@@ -61,6 +61,6 @@ def build_story(reader: ContractReader) -> Story:
             )
         )
     top = max((value for _, value in price), default=1.0)
-    fields.append(NamedValue("price", "gold in cash", f"{price[-1][1]:.4f}" if price else "–", note=f"most {top:.2f}"))
+    fields.append(NamedValue("price", "gold in cash", f"{price[-1][1]:.4f}" if price else "–", note=f"peak {top:.2f}"))
     series = (build_series("spot", price), build_series("average", average))
     return build_attack_story(reader, HEADLINES, fields, (Chart("Gold in cash", series, "cash", is_area=False),))

@@ -21,7 +21,7 @@ ATTACKS: Final = (
         stop=_CHECK,
         clue="The attacker bought earlier in this block. The minimum output is 0, so the trade accepts any price.",
         due_us=people.CARELESS_US[0],
-        repair="Repaired by a `least_out` just below the quote: router.vy reverts below it.",
+        repair="Repaired by setting `least_out` just below the quote: router.vy enforces it.",
         beside=people.SANDWICHER,
     ),
     Exploit(

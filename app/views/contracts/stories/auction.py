@@ -13,7 +13,7 @@ from app.views.contracts.reader import Chart, ContractReader, EmittedEvent, Mile
 from chain.units import COIN, SECOND
 
 OPENING: Final = "The registrar is deploying deeds (NFTs) and two kinds of auction."
-CAVEAT: Final = "The chain can't know whether a deed stands for a real thing."
+CAVEAT: Final = "The chain can't know whether a deed represents a real asset."
 PHASES: Final = ("bids are sealed", "bids are opened", "to be settled", "settled")
 BAR: Final = 16
 SENTENCES: Final = {
@@ -50,7 +50,7 @@ def _describe(reader: ContractReader, event: EmittedEvent) -> str:
     started = reader.group_events(event.label, "auction")[event.values["auction"]][0].values
     text = _get_text(reader, started["deed"])
     if event.name == "Settled" and not event.values["price"] and event.values["winner"] == started["seller"]:
-        return reader.fill_template("“{text}” found no buyer, and returns to {winner}.", event, text=text)
+        return reader.fill_template("“{text}” did not sell and goes back to {winner}.", event, text=text)
     how = "open" if event.label == "auction" else "sealed"
     return reader.fill_template(SENTENCES[event.name], event, text=text, how=how)
 
@@ -74,12 +74,14 @@ def _describe_outcome(reader: ContractReader, settled: EmittedEvent, events: lis
     sentences = [_describe(reader, settled)]
     if bids:
         bidders = plural(len({bid["bidder"] for bid in bids}), "bidder")
-        sentences.append(f"{bidders} made {plural(len(bids), 'open bid')}, from {reader.coins(bids[0]['amount'])}.")
+        sentences.append(
+            f"{bidders} made {plural(len(bids), 'open bid')}, starting at {reader.coins(bids[0]['amount'])}."
+        )
     if revealed:
         highest = reader.coins(max(bid["amount"] for bid in revealed))
         sentences.append(f"The highest of {plural(len(revealed), 'revealed bid')} was {highest}.")
     if hidden := len(sealed) - len(revealed):
-        sentences.append(f"{plural(hidden, 'bid')} stayed sealed. Unrevealed bids lose their deposit.")
+        sentences.append(f"{plural(hidden, 'bid')} stayed sealed. Deposits for unrevealed bids are forfeited.")
     return " ".join(sentences)
 
 
@@ -88,7 +90,7 @@ def _describe_outcome(reader: ContractReader, settled: EmittedEvent, events: lis
 
 def _build_open_fields(reader: ContractReader, events: list[EmittedEvent]) -> tuple[NamedValue, ...]:
     if not events:
-        return (NamedValue("open", "in the open", "no auction yet", "muted"),)
+        return (NamedValue("open", "open auction", "no auction yet", "muted"),)
     started = events[0].values
     bids = [event.values for event in events if event.name == "Bid"]
     leader = f"{reader.name(bids[-1]['bidder'])}, {reader.coins(bids[-1]['amount'])}" if bids else "no bids yet"
@@ -96,23 +98,23 @@ def _build_open_fields(reader: ContractReader, events: list[EmittedEvent]) -> tu
     left = "sold" if is_sold else reader.format_left((bids or [started])[-1]["end_s"], "to be settled")
     owed = sum(reader.read("auction", "owed", signer.address) for signer in reader.application.signers)
     return (
-        NamedValue("open", "in the open", _get_text(reader, started["deed"]), "strong"),
+        NamedValue("open", "open auction", _get_text(reader, started["deed"]), "strong"),
         NamedValue("leader", "leads", leader, "accent", note=f"{len(bids)} bids"),
         NamedValue(
             "least",
             "next bid",
             reader.coins(reader.read("auction", "get_least_bid", started["auction"])),
-            note="a twentieth more",
+            note="5 % more",
         ),
-        NamedValue("left", "time", left, "good" if is_sold else "pending", note="each bid prolongs it" if bids else ""),
-        NamedValue("owed", "owed", reader.coins(owed), note="to the outbid"),
+        NamedValue("left", "time", left, "good" if is_sold else "pending", note="each bid extends it" if bids else ""),
+        NamedValue("owed", "owed", reader.coins(owed), note="to losing bidders"),
     )
 
 
 def _build_chart(reader: ContractReader, events: list[EmittedEvent]) -> Chart:
     prices = [(events[0].time_us, events[0].values["minimum"] / COIN)]
     prices += [(event.time_us, event.values["amount"] / COIN) for event in events if event.name == "Bid"]
-    return Chart("Price in the open", (build_stairs("highest bid", prices, reader.time_us),), "CR")
+    return Chart("Open auction price", (build_stairs("highest bid", prices, reader.time_us),), "CR")
 
 
 # Sealed -------------------------------------------------------------------------------------------------------------
@@ -167,7 +169,7 @@ def _draw_envelopes(reader: ContractReader, events: list[EmittedEvent]) -> tuple
     if phase == 3:
         end = events[-1]
         highest = revealed.get(events[-1].values["winner"])
-        basis = "the second bid" if end.values["price"] in ranking[1:2] else "the reserve"
+        basis = "the runner-up bid" if end.values["price"] in ranking[1:2] else "the reserve"
         won = f"{{winner}} bid {reader.coins(highest or 0)} and pays {basis}, {{price:coins}}"
         lines.append(
             ((reader.fill_template(won if highest is not None else "No bid reached the reserve", end), "good"),)

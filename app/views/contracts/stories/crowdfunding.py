@@ -10,7 +10,7 @@ from app.views.contracts.reader import Chart, ContractReader, Story, build_serie
 from chain.economy.applications.crowdfunding import PROJECTS, Project
 from chain.units import COIN, SECOND
 
-CAVEAT: Final = "The chain can't know whether a funded project is ever carried out."
+CAVEAT: Final = "The chain can't know whether a funded project will ever be delivered."
 BAR: Final = 30
 FULL: Final = 1.5
 """Right end of a bar, as a multiple of the goal."""
@@ -61,7 +61,7 @@ def build_story(reader: ContractReader) -> Story:
         NamedValue("held", "in contracts", reader.coins(sum(reader.get_coins(project.label) for project in shown))),
     ]
     lines.append(build_series("goal", [(0, 100.0), (max(reader.at_us, 1), 100.0)]))
-    chart = Chart("Pledged, in percent of the goal", tuple(lines), "%", is_area=False)
+    chart = Chart("Percentage of the goal pledged", tuple(lines), "%", is_area=False)
     return Story(_build_headline(reader, shown), tuple(fields), (chart,), tuple(bars))
 
 
@@ -78,7 +78,7 @@ def _build_headline(reader: ContractReader, shown: list[Project]) -> str:
         return "Pledging is open. If a project misses its goal, its backers get their money back."
     project = next(project for project in shown if project.label == last.label)
     left = project.goal_coins * COIN - last.values.get("total", 0)
-    missing = f"{reader.coins(left)} to go" if left > 0 else "its goal is reached"
+    missing = f"{reader.coins(left)} to go" if left > 0 else "it has reached its goal"
     return reader.fill_template(
         SENTENCES[last.name], last, title=project.title, aim=project.title.lower(), missing=missing
     )

@@ -28,7 +28,7 @@ TONES: Final[dict[str, Tone]] = {
     "cancelled": "muted",
 }
 SENTENCES: Final = {
-    "Transfer": "{receiver} got {amount} votes from {sender}, which count only for new proposals.",
+    "Transfer": "{receiver} got {amount} votes from {sender}. They count only for new proposals.",
     "Proposed": "{proposer} proposes: “{text}”.",
     "Voted": "{voter} voted {way} “{text}”: {yes} to {no}.",
     "Executed": "“{text}” was executed: {yes} votes to {no}.",
@@ -65,7 +65,7 @@ def build_story(reader: ContractReader) -> Story:
     fields = (
         NamedValue("held", "treasury", reader.coins(held), "strong"),
         NamedValue("shares", "total votes", f"{total}", note=f"quorum {reader.read('dao', 'quorum_percent')} %"),
-        NamedValue("voting", "in voting", plural(states.count("voting"), "proposal"), "accent"),
+        NamedValue("voting", "being voted on", plural(states.count("voting"), "proposal"), "accent"),
         NamedValue(
             "done", "executed", plural(len(paid), "proposal"), "good", note=f"{reader.coins(sum(paid.values()))} paid"
         ),
@@ -139,17 +139,17 @@ def iter_milestones(reader: ContractReader) -> Iterator[Milestone]:
 def _describe_result(proposal: DaoProposal) -> str:
     text = f"“{proposal.values['text']}”"
     if not proposal.voters:
-        return f"{text} fails, since nobody voted."
+        return f"{text} failed because nobody voted."
     votes = f"{plural(proposal.yes, 'vote')} for and {proposal.no} against"
     tally = f"{plural(proposal.voters, 'member')} voted, with {votes}"
     if proposal.yes > proposal.no and proposal.state == "rejected":
-        return f"{text} misses the quorum of {proposal.quorum}: {tally}."
-    return f"{text} is {'rejected' if proposal.state == 'rejected' else 'accepted'}: {tally}."
+        return f"{text} missed the quorum of {proposal.quorum}: {tally}."
+    return f"{text} was {'rejected' if proposal.state == 'rejected' else 'accepted'}: {tally}."
 
 
 def _describe(reader: ContractReader, proposals: list[DaoProposal], event: EmittedEvent) -> str:
     if event.values.get("sender") == NOBODY:
-        return reader.fill_template("{receiver} has {amount} votes now; there are no proposals yet.", event)
+        return reader.fill_template("{receiver} now has {amount} votes; there are no proposals yet.", event)
     if event.name == "Transfer":
         return reader.fill_template(SENTENCES["Transfer"], event)
     proposal = proposals[event.values["proposal"]]

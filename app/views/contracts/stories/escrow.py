@@ -11,7 +11,7 @@ from chain.contracts.library import load_artifact
 from chain.ledger.actions import Call
 
 OPENING: Final = "The arbiter is deploying the escrow contract."
-CAVEAT: Final = "The chain can't know whether the goods arrived: people have to say so."
+CAVEAT: Final = "The chain can't know whether the goods arrived: someone has to confirm it."
 MAX_ROWS: Final = 18
 STATES: Final[dict[str, Tone]] = {"on offer": "pending", "under way": "accent", "disputed": "warning"}
 """States of open deals, with their tones."""
@@ -19,7 +19,7 @@ GLYPHS: Final = {"on offer": "◌", "under way": "▶", "disputed": "◆"}
 ENDS: Final = {"cancel": "cancelled", "release": "released", "give_back": "given back", "decide": "divided"}
 """Outcome of a deal by the function that closed it; any other means that a deadline passed."""
 SENTENCES: Final = {
-    "on offer": "{buyer} deposited {amount:coins} for a deal with {seller}, who must still accept it.",
+    "on offer": "{buyer} deposited {amount:coins} for a deal with {seller}, who has yet to accept it.",
     "under way": "{seller} accepted deal #{deal}; the contract holds the {amount:coins}.",
     "disputed": "{who} disputes deal #{deal}: the arbiter will divide the {amount:coins}.",
     "released": "{buyer} confirmed deal #{deal}: {seller} gets the {amount:coins}.",

@@ -65,7 +65,7 @@ def build_story(reader: ContractReader) -> Story:
     _, gain, loss = compared[-1]
     strategies = _compute_strategy_gains(reader, trades, last.price)
     fields = (
-        *(NamedValue(role, STRATEGIES[role], _format_dollars(won), note="against holding") for role, won in strategies),
+        *(NamedValue(role, STRATEGIES[role], _format_dollars(won), note="versus holding") for role, won in strategies),
         NamedValue(
             "price",
             "price here",
@@ -85,7 +85,7 @@ def build_story(reader: ContractReader) -> Story:
         build_series("with fees", [(time_us, 100 * gain) for time_us, gain, _ in compared]),
         build_series("without", [(time_us, 100 * loss) for time_us, _, loss in compared]),
     )
-    charts = _build_price_chart(reader, moments), Chart("First provider against holding", lines, "%", is_area=False)
+    charts = _build_price_chart(reader, moments), Chart("First provider versus holding", lines, "%", is_area=False)
     return Story(_describe_lead(strategies) or _build_headline(reader, trades), fields, charts)
 
 
@@ -167,10 +167,10 @@ def _build_headline(reader: ContractReader, trades: list[Trade]) -> str:
         return (
             f"The arbitrageur swapped {last.describe(2, 'for')} to profit from the gap between the pool and the market."
         )
-    worse = f"{100 * last.slippage:.2f} % worse than the price before"
+    worse = f"{100 * last.slippage:.2f} % worse than the previous price"
     what = f"{reader.name(last.trader)} swapped {last.describe(2, 'for')}, {worse}"
     if last.slippage >= DEAR:
-        return f"{what}. That trade is too large for this pool, so the next trader profits."
+        return f"{what}. That trade was too large for this pool, so the next trader will profit."
     return f"{what}."
 
 
@@ -223,7 +223,7 @@ def _describe_lead(strategies: list[tuple[str, float]]) -> str:
     if len(strategies) < 2:
         return ""
     (first, gain), (second, _) = strategies
-    result = "and have gained by trading" if gain > 0 else "but both have lost by trading"
+    result = "and have made a profit" if gain > 0 else "but both have made a loss"
     return f"At the pool's price, the {first}s are ahead of the {second}s, {result}."
 
 

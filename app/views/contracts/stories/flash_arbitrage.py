@@ -63,11 +63,11 @@ def build_story(reader: ContractReader) -> Story:
             "apart",
             f"{100 * abs(east / west - 1):.2f} %",
             "warning" if is_apart else "good",
-            note="a loop pays" if is_apart else "two fees cost more",
+            note="a loop pays" if is_apart else "less than the fees",
         ),
         NamedValue("loops", "loops", format_count(len(loops)), "strong"),
         NamedValue("gain", "gained", f"{gain / COIN:.2f} USD", "good", note="for gas only"),
-        NamedValue("own", "penniless has", f"{owned:.2f} USD", "muted", note="nothing at first"),
+        NamedValue("own", "trader has", f"{owned:.2f} USD", "muted", note="nothing at first"),
         NamedValue(
             "undone", "reverted", plural(len(reader.list_failures("loop")), "loop"), "muted", note="cost gas only"
         ),
@@ -106,7 +106,7 @@ def _build_headline(reader: ContractReader, loop: ArbitrageTrade | None, is_apar
         return f"The pools have equal reserves, so {WRAPPED} costs the same in both and arbitrage gains nothing."
     if loop is not None:
         return (
-            f"A trader without capital took {format_amount(loop.coins, 2)} {WRAPPED} from the {loop.source}, "
+            f"A trader with no capital took {format_amount(loop.coins, 2)} {WRAPPED} from the {loop.source}, "
             f"sold it in the {loop.target}, repaid the loan and kept {format_amount(loop.gain, 3)} USD, "
             "all in one transaction."
         )

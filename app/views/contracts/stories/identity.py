@@ -13,7 +13,7 @@ from app.views.contracts.reader import ContractReader, Story
 from chain.economy.applications.identity import KINDS, OFFICES, QUESTIONS, READERS, Identity, Shown
 from chain.units import SECOND
 
-OPENING: Final = "The university is deploying the registers of identities and credentials."
+OPENING: Final = "The university is deploying the identity and credential registries."
 CAVEAT: Final = "The chain shows who issued a claim. It can't know whether the claim is true."
 CARD: Final = 38
 WORDS: Final[dict[Tone, str]] = {"muted": "hidden", "good": "shown", "bad": "changed"}
@@ -26,7 +26,7 @@ SENTENCES: Final = {
     "KeyAdded": "{identity} registered a signing key for their identity.",
     "KeyRevoked": "{identity} revoked a key.",
     "GuardianChanged": "{identity} named {guardian} as guardian in case the key gets lost.",
-    "RecoveryAsked": "{controller} asks for control of {identity}'s identity; {identity} has three days to refuse.",
+    "RecoveryAsked": "{controller} asked for control of {identity}'s identity; {identity} has three days to refuse.",
     "RecoveryRefused": "{identity} still has the key and refused the takeover.",
     "ControllerChanged": "{controller} now controls {identity}'s identity.",
 }
@@ -82,7 +82,7 @@ def _build_headline(reader: ContractReader, application: Identity, shown: list[S
     if shown and (last is None or shown[-1].time_s * SECOND >= last.time_us):
         return _describe_presentation(application, shown[-1])
     if last is None:
-        return "The registers are deployed; no credentials have been issued yet."
+        return "The registries are deployed; no credentials have been issued yet."
     if last.name != "Revoked":
         return reader.fill_template(SENTENCES[last.name], last)
     papers = dict(application.memory["papers"])
@@ -97,10 +97,10 @@ def _describe_presentation(application: Identity, showing: Shown) -> str:
     value = next(shown.claim.value for shown in showing.presentation.claims if shown.claim.name == asked)
     start = f"The {READERS[showing.reader]} asked {who} for “{asked}”"
     if not showing.is_signed:
-        return f"{start}, and got “{value}”, which is not what the {OFFICES[showing.paper.office]} wrote: refused."
+        return f"{start} and refused “{value}”, which is not what the {OFFICES[showing.paper.office]} issued."
     if not showing.is_verified:
-        return f"{start}, but the {OFFICES[showing.paper.office]} has revoked that credential, so it was refused."
-    return f"{start}: “{value}” is in a valid credential; the rest of it stayed hidden."
+        return f"{start}, but the {OFFICES[showing.paper.office]} had revoked that credential, so it was refused."
+    return f"{start}: “{value}” comes from a valid credential, and the other claims stayed hidden."
 
 
 # The card -----------------------------------------------------------------------------------------------------------
@@ -152,7 +152,7 @@ def _draw_learned(reader: ContractReader, card: Picture, application: Identity, 
         and showing.is_verified
         and not reader.read("credentials", "is_valid", showing.presentation.credential)
     ):
-        rows.append(("no longer valid since", "warning"))
+        rows.append(("has since become invalid", "warning"))
     for y, (text, row_tone) in enumerate(rows, 1):
         card.put(x, y, text, row_tone)
 

@@ -109,7 +109,7 @@ def _build_headline(reader: ContractReader, price: int | None, ill: list[str]) -
     if ill and last.name != "Liquidated":
         return (
             f"{join_names(ill)} {'has' if len(ill) == 1 else 'have'} too little collateral, "
-            "so anyone may liquidate the debt."
+            "so anyone can liquidate the debt."
         )
     return reader.fill_template(SENTENCES[last.name], last, asset=WRAPPED)
 

@@ -8,7 +8,7 @@ from app.figures.flows import Flow, FlowsFigure, Holder, Slot, route_flows
 from app.views.contracts.reader import ContractReader, EmittedEvent, Story
 from chain.economy.applications.payment_channel import PAYMENTS, PRICE, count_payments
 
-OPENING: Final = "The reader is opening a one-way payment channel to the shop, with money for a thousand payments."
+OPENING: Final = "The reader is opening a one-way payment channel to the shop, with enough for a thousand payments."
 CAVEAT: Final = "The chain can't know whether the shop delivered the pages."
 MILESTONE: Final = 250
 """Payments from one headline to the next."""
@@ -32,8 +32,8 @@ def _build_headline(reader: ContractReader, payments: int, closed: EmittedEvent 
     if closed:
         earned = reader.coins(closed.values["amount"])
         return (
-            f"{plural(payments, 'payment')}, two transactions: the shop proved it had earned {earned} with the "
-            "last hash."
+            f"{plural(payments, 'payment')}, two transactions: the shop used the last hash to prove it had earned "
+            f"{earned}."
         )
     if payments < MILESTONE:
         return "The channel is open: for each page, the reader pays the shop with a hash, not a transaction."

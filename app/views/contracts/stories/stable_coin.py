@@ -9,7 +9,7 @@ from chain.economy.applications.stable_coin import KEEPER, MINIMUM_RATIO, SAFE, 
 from chain.theory.lending import WAD
 from chain.units import SECOND, format_amount
 
-OPENING: Final = "An oracle with five reporters and a stable coin are being deployed."
+OPENING: Final = "A stable coin and an oracle with five reporters are being deployed."
 CAVEAT: Final = "The chain can't know the true price of CR, or whether STC is worth a dollar."
 RATIO: Final = collateral.Rule(
     threshold=WAD, least=MINIMUM_RATIO, careful=SAFE, top=4, write="{} %".format, asset="CR", owed="STC"

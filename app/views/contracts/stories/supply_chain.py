@@ -12,7 +12,7 @@ from app.views.contracts.reader import ContractReader, EmittedEvent, Story
 from chain.contracts.provenance import BatchHistory, find_recall, get_descendants, get_lineage, replay_batches
 from chain.units import MINUTE, Address
 
-OPENING: Final = "The authority is deploying the register of batches and licensing three farms."
+OPENING: Final = "The authority is deploying the batch registry and licensing three farms."
 CAVEAT: Final = "The chain records what people enter. It can't know whether a label is true."
 RECALL_SHOWN_US: Final = 4 * MINUTE
 """How long to show the reach of a recall instead of a batch's route."""
@@ -33,7 +33,7 @@ SENTENCES: Final = {
     "Offered": "{holder} offers batch #{batch} to {receiver}, who must confirm it.",
     "Handed": "{receiver} confirmed that batch #{batch} came from {giver}.",
     "Recalled": "{who} recalled batch #{batch} from {maker}: {reason}. The recall affects {count}, {left}.",
-    "mixed": "{maker} mixed batches {parents}: {quantity} kg of {product}, #{batch}.",
+    "mixed": "{maker} mixed batches {parents} into batch #{batch}: {quantity} kg of {product}.",
     "split": "{maker} split batch {parents} into {parts} parts.",
     "sold": "{holder} sold batch #{batch}, which can be traced back to the field.",
     "withdrawn": "{holder} withdrew batch #{batch} from sale because #{cause} was recalled.",
@@ -57,7 +57,7 @@ def build_story(reader: ContractReader) -> Story:
     events = reader.list_events("supply_chain")
     batches = _read_batches(reader, events)
     if not batches:
-        return Story("The register is open and the farms are licensed; nothing has been harvested yet.")
+        return Story("The registry is open and the farms are licensed; nothing has been harvested yet.")
     recalls = [event for event in events if event.name == "Recalled"]
     reached = frozenset(number for event in recalls for number in get_descendants(batches, event.values["batch"]))
     past = SupplyHistory(events, batches, reached, _find_sold(events, batches))
@@ -129,7 +129,7 @@ def _build_fields(past: SupplyHistory, recalls: list[EmittedEvent]) -> tuple[Nam
             "recall reach",
             plural(len(past.stopped), "batch", "batches"),
             "warning" if left else "text",
-            note=f"{left} still on sale" if left else "none is live",
+            note=f"{left} still on sale" if left else "none on sale",
         ),
     )
 
@@ -154,7 +154,7 @@ def _build_headline(reader: ContractReader, past: SupplyHistory, recalls: list[E
         reached = get_descendants(batches, batch.number)
         left = sum(batches[number].is_live for number in reached)
         more["count"] = plural(len(reached), "batch", "batches")
-        more["left"] = f"{left} of them still on sale" if left else "none on sale any more"
+        more["left"] = f"{left} of them still on sale" if left else "none of them still on sale"
         if sold := len(past.sold.intersection(reached)):
             more["left"] = f"{more['left']}; {sold} had already been sold"
     elif key == "Derived":

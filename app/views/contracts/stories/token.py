@@ -59,7 +59,7 @@ def _build_headline(reader: ContractReader, sold: int, goal: int, is_open: bool)
     bought = reader.list_events("token_sale", "Bought")
     if is_open and bought:
         last = bought[-1].values
-        done = "the goal is reached" if sold >= goal else f"{format_count(goal - sold)} more to reach the goal"
+        done = "the goal has been reached" if sold >= goal else f"{format_count(goal - sold)} more to reach the goal"
         return f"{reader.name(last['buyer'])} bought {plural(last['lots'], 'lot')}; {done}."
     if reader.read("token_sale", "state") == "waiting":
         return "The sale won't start until the founder transfers the tokens to its contract."
@@ -67,4 +67,4 @@ def _build_headline(reader: ContractReader, sold: int, goal: int, is_open: bool)
         return "The sale is open; there are no buyers yet."
     if sold < goal:
         return "The goal was missed: buyers get their money back without having to trust the founder."
-    return "The goal was reached: buyers can claim their tokens, and pass them on."
+    return "The goal was reached: buyers can claim their tokens and transfer them."

@@ -7,7 +7,7 @@ from app.views.contracts.reader import NOBODY, WRAPPED, Chart, ContractReader, S
 from chain.economy.applications.token_market import LISTINGS, RUG
 
 OPENING = f"The founder issues five tokens, wraps coins as a sixth ({WRAPPED}), and opens a pool for each."
-CAVEAT: Final = "The chain can't know whether anything backs a token, whatever its name."
+CAVEAT: Final = "The chain can't know whether a token is backed by anything, whatever its name."
 
 
 def build_story(reader: ContractReader) -> Story:
@@ -40,4 +40,4 @@ def _build_headline(reader: ContractReader, changes: dict[str, float]) -> str:
     if not any(changes.values()):
         return "All pools are open; no price has moved yet."
     best = max(changes, key=changes.__getitem__)
-    return f"{best} has done best since its listing."
+    return f"{best} has performed best since it was listed."

@@ -20,8 +20,8 @@ ENDS: Final[dict[str, tuple[str, Tone]]] = {"paid": ("✓ paid", "good"), "cance
 SENTENCES: Final = {
     "Proposed": "{owner} proposes {what}; {missing} more owners must approve.",
     "Approved": "{owner} approved {what}: {then}.",
-    "ApprovalTakenBack": "{owner} revoked their approval of {what}: {count} of {threshold} remain.",
-    "Executed": "The delay has ended, and the vault paid {what}.",
+    "ApprovalTakenBack": "{owner} revoked their approval of {what}: {count} of {threshold} approvals remain.",
+    "Executed": "The delay ended, and the vault paid {what}.",
     "Cancelled": "{proposer} withdrew the proposal: {what}.",
 }
 
@@ -99,7 +99,7 @@ def _describe(reader: ContractReader, values: dict[str, Any]) -> str:
     if not values["data"]:
         return f"{reader.coins(values['amount'])} to {reader.name(values['target'])}"
     function = load_artifact("vault").abi.find_function(values["data"])
-    return function.name.replace("_", " ") if function else f"a call of {reader.name(values['target'])}"
+    return function.name.replace("_", " ") if function else f"a call to {reader.name(values['target'])}"
 
 
 def _build_headline(reader: ContractReader, proposals: list[VaultProposal], threshold: int) -> str:

@@ -88,7 +88,8 @@ class Assembler:
         """Return the script for a text. Without ``sign``, it can't contain signatures. Raises InvalidInput."""
         words = split_words(text)
         if len(words) > MAX_WORDS:
-            raise InvalidInput("script", f"{len(words)} words", f"up to {MAX_WORDS}")
+            sentence = f"A script can have at most {MAX_WORDS} words, but this one has {len(words)}."
+            raise InvalidInput("script", f"{len(words)} words", f"up to {MAX_WORDS}", sentence=sentence)
         return b"".join(self._assemble_word(word, sign) for word in words)
 
     def _assemble_word(self, word: str, sign: Callable[[str], bytes] | None) -> bytes:
@@ -101,7 +102,9 @@ class Assembler:
         if push := _PUSH.fullmatch(word):
             item = bytes.fromhex(push[2])
             if push[1] and int(push[1]) != len(item):
-                raise InvalidInput("word", word, f"{push[1]} bytes after this opcode, not {len(item)}")
+                sentence = f"The data after OP_PUSHBYTES_{push[1]} must have a length of {push[1]}, not {len(item)}."
+                allowed = f"{push[1]} bytes after this opcode, not {len(item)}"
+                raise InvalidInput("word", word, allowed, sentence=sentence)
             return serialize([item])
         if data := _DATA.fullmatch(word):
             modifier = _ANYONE_CAN_PAY if data[3] else 0
@@ -124,7 +127,12 @@ class Assembler:
         elif call and call[1] in makers:
             item = makers[call[1]](call[2].strip())
         elif call and call[1] == "sig":
-            raise InvalidInput("word", word, "signatures only in the unlocking script, since they sign the lock")
+            raise InvalidInput(
+                "word",
+                word,
+                "signatures only in the unlocking script, since they sign the lock",
+                sentence="Signatures belong in the unlocking script, because they sign the locking script.",
+            )
         else:
             opcodes = [name.removeprefix("OP_") for name in BYTE_FROM_OP_CODE_NAME]
             raise InvalidInput("word", word, WORDS + suggest(word.upper().removeprefix("OP_"), opcodes))
@@ -172,7 +180,12 @@ def _spell_out(text: str, last_opcode: int) -> str:
     try:
         text = unwrap_json(text, ("result", "asm", "scriptPubKey")) if is_json(text) else text.strip()
     except UnreadableData:
-        raise InvalidInput("script", text, "JSON with a field “asm”, as decodescript prints it") from None
+        raise InvalidInput(
+            "script",
+            text,
+            "JSON with a field “asm”, as decodescript prints it",
+            sentence="No script was found in this JSON. It needs an “asm” field, as in the output of decodescript.",
+        ) from None
     is_word = _NUMBER.fullmatch(text) or f"OP_{text.upper()}" in BYTE_FROM_OP_CODE_NAME
     if is_word or not re.fullmatch(r"(?=.*[0-9])([0-9a-fA-F]{2})+", text):
         return text

@@ -133,14 +133,14 @@ class RealBlock:
 
     def _iter_skipped_checks(self) -> Iterator[DataCheck]:
         if not self.block.transactions:
-            yield skip_check("transactions", "This is only a header.")
+            yield skip_check("transactions", "The data contains only a header.")
         if self.rules.network.name == "signet":
-            yield skip_check("signet signature", "A signet's blocks must also be signed by those who run it (BIP 325).")
+            yield skip_check("signet signature", "A signet's blocks must also be signed by its operators (BIP 325).")
         if len(self.block.transactions) > 1:
-            yield skip_check("no double spend", "Only the whole chain shows that its inputs were unspent.")
+            yield skip_check("no double spend", "The full chain is needed to check that its inputs were unspent.")
             yield MATURITY
             yield skip_check("signature limit", "Signature checks in redeem scripts and witnesses were not counted.")
-        yield skip_check("place in the chain", "Only the chain shows that its target, time, height and version fit.")
+        yield skip_check("place in the chain", "The chain is needed to check its target, time, height and version.")
 
     def _iter_content_checks(self) -> Iterator[DataCheck]:
         count = plural(len(self.block.transactions), "transaction")
@@ -150,12 +150,12 @@ class RealBlock:
             good=f"The header's root is that of its {count}.",
             bad=f"The header's root is not that of its {count}.",
         )
-        yield try_check("form", self._assert_form, "Its size, its coinbase and its transactions follow the rules.")
+        yield try_check("form", self._assert_form, "Its size, coinbase and transactions follow the rules.")
         if self.block.is_segwit:
             good = "The coinbase commits to exactly these witnesses."
             yield try_check("witnesses", self._assert_witnesses, good)
         elif self._is_stripped:
-            text = "This copy was stripped of the witnesses that its coinbase commits to. The whole block may be valid."
+            text = "This copy is missing the witnesses that its coinbase commits to. The complete block may be valid."
             yield DataCheck("witnesses", CheckOutcome.FAILED, text)
         yield self._check_spending()
         if len(self.transactions) > 1:
@@ -173,9 +173,9 @@ class RealBlock:
                     return
                 findings[check.finding] += 1
         if unknown := findings[CheckOutcome.UNKNOWN]:
-            yield skip_check("lock times", f"It takes the chain to judge {plural(unknown, 'time lock')} in it.")
+            yield skip_check("lock times", f"The chain is needed to check its {plural(unknown, 'time lock')}.")
         elif findings:
-            yield DataCheck("lock times", CheckOutcome.OK, "Its transactions may be mined at its stated height.")
+            yield DataCheck("lock times", CheckOutcome.OK, "Its transactions can be mined at its stated height.")
 
     def _assert_form(self) -> None:
         block = self.block
@@ -211,8 +211,10 @@ class RealBlock:
                 elif source.tx_id in positions and not 0 < positions[source.tx_id] < position:
                     problem = f"Transaction {position} spends an output that is not available yet."
             if (payment.fee or 0) < 0:
-                problem = f"Transaction {position} pays more than it spends."
-        return build_check("spending", holds=not problem, good="No output is spent twice within it.", bad=problem)
+                problem = f"Transaction {position} pays out more than its inputs are worth."
+        return build_check(
+            "spending", holds=not problem, good="No output is spent twice within the block.", bad=problem
+        )
 
     def _check_scripts(self) -> DataCheck:
         inputs = [(payment, index) for payment in self.transactions[1:] for index in range(len(payment.spent))]
@@ -234,13 +236,11 @@ class RealBlock:
         if passed == len(inputs):
             return DataCheck("scripts", CheckOutcome.OK, f"The scripts of its {plural(passed, 'input')} are valid.")
         has_run_all = len(known) <= MAX_INPUTS and work <= MAX_WORK
-        lacking = (
-            "lack their witnesses or spent outputs" if self._is_stripped else "spend outputs that are unknown here"
-        )
+        lacking = "are missing their witnesses or spent outputs" if self._is_stripped else "spend unknown outputs"
         reason = lacking if has_run_all else "were not run"
         text = f"The scripts pass for {format_count(passed)} of {plural(len(inputs), 'input')}. The others {reason}."
         if not known:
-            text = "The outputs that its transactions spend are unknown here."
+            text = "The outputs spent by its transactions are not available."
         return DataCheck("scripts", CheckOutcome.UNKNOWN, text)
 
     @cached_property
@@ -253,15 +253,17 @@ class RealBlock:
         paid = f"The coinbase pays {format_bitcoin(self.reward)}"
         if None in fees:
             return DataCheck(
-                "reward", CheckOutcome.UNKNOWN, f"{paid}. What it may pay depends on fees that are unknown."
+                "reward", CheckOutcome.UNKNOWN, f"{paid}. The maximum reward depends on fees that are unknown."
             )
         limit = subsidy(self.height or 0, self.rules.network.parameters.subsidy_halving_interval) + sum(
             filter(None, fees)
         )
         if self.reward > limit:
-            return DataCheck("reward", CheckOutcome.FAILED, f"{paid}, but may pay at most {format_bitcoin(limit)}.")
+            return DataCheck("reward", CheckOutcome.FAILED, f"{paid}, but the maximum is {format_bitcoin(limit)}.")
         if self.height is None:
-            return DataCheck("reward", CheckOutcome.UNKNOWN, f"{paid}. What it may pay depends on its height.")
+            return DataCheck(
+                "reward", CheckOutcome.UNKNOWN, f"{paid}. The maximum reward depends on the block's height."
+            )
         return DataCheck(
-            "reward", CheckOutcome.OK, f"{paid}, and may pay {format_bitcoin(limit)} at its stated height."
+            "reward", CheckOutcome.OK, f"{paid}. The maximum at its stated height is {format_bitcoin(limit)}."
         )

@@ -62,7 +62,9 @@ class Landmark(NamedTuple):
 LANDMARKS: Final = (
     Landmark("The latest block", LATEST, "The tip of the server's chain."),
     Landmark(
-        "Block 170", "00000000d1145790a8694403d4063f323d499e655c83426834d4ce2f8dd4a2ee", "It has the first payment."
+        "Block 170",
+        "00000000d1145790a8694403d4063f323d499e655c83426834d4ce2f8dd4a2ee",
+        "It contains the first payment.",
     ),
     Landmark(
         "The first payment", "f4184fc596403b9d638783cf57adfe4c75c605f6356fbc91338530e9831e9e16", "10 BTC, in 2009."
@@ -111,10 +113,15 @@ class Esplora:
     def __init__(self, url: str, network: Network | None = None) -> None:
         """Contacts nothing yet. With a ``network``, the blocks of others are refused. Raises ChainroomError."""
         if not IS_POSSIBLE:
-            raise ServerProblem("In a browser tab, chainroom contacts no server. Paste the data instead.")
+            raise ServerProblem("chainroom doesn't contact servers from a browser tab. Paste the data instead.")
         self.url = url.strip().rstrip("/")
         if not re.fullmatch(r"https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._~/-]*)?", self.url):
-            raise InvalidInput("server", url, f"an address such as {SUGGESTED_SERVER}")
+            raise InvalidInput(
+                "server",
+                url,
+                f"an address such as {SUGGESTED_SERVER}",
+                sentence=f"The server address is not valid. Enter a URL such as {SUGGESTED_SERVER}.",
+            )
         self._host = self.url.split("/")[2]
         self._next_s = 0.0
         self._network = network
@@ -124,7 +131,12 @@ class Esplora:
         """Return the block or transaction for a height, a hash or ``latest``. Raises ChainroomError."""
         query = query.strip().lower()
         if not is_query(query):
-            raise InvalidInput("query", query, f"a height, a hash of 64 digits, or {LATEST}")
+            raise InvalidInput(
+                "query",
+                query,
+                f"a height, a hash of 64 digits, or {LATEST}",
+                sentence=f"Enter a block height, a 64-digit hash or the word “{LATEST}”.",
+            )
         if query == LATEST:
             return self.fetch_block(self._get_hash("blocks/tip/hash"))
         if not _HASH.fullmatch(query):
@@ -137,8 +149,8 @@ class Esplora:
     def _fetch_height(self, height: int) -> RealBlock:
         block = self.fetch_block(self._get_hash(f"block-height/{height}"))
         if height >= block.rules.network.parameters.bip34_height and block.height != height:
-            raise ServerProblem(f"{self._host} has sent a block that doesn't state the height {height}.")
-        return replace(block, origin=f"{block.origin} It lists this block at height {height}.")
+            raise ServerProblem(f"{self._host} sent a block that doesn't state its height as {height}.")
+        return replace(block, origin=f"{block.origin} The server lists this block at height {height}.")
 
     def fetch_block(self, block_hash: str) -> RealBlock:
         """Return a block that has this hash, its work, and the transactions that it commits to."""
@@ -187,14 +199,14 @@ class Esplora:
                 known[source] = _keep(self._download_transaction(source.hex())).transaction
             except ServerProblem as problem:
                 gaps[source] = str(problem)
-        gaps |= dict.fromkeys(missing[MAX_SOURCES:], f"Ask again for the next {MAX_SOURCES} earlier transactions.")
+        gaps |= dict.fromkeys(missing[MAX_SOURCES:], f"Fetch again to get the next {MAX_SOURCES} earlier transactions.")
         rules = Rules(self._ask_network()) if payment.rules.network == ASSUMED else payment.rules
         return replace(payment, known=known, gaps=gaps, rules=rules)
 
     def _ask_network(self) -> Network:
         with suppress(ServerProblem):
             if network := find_by_genesis(bytes.fromhex(self._get_hash("block-height/0"))):
-                return Network(network.name, "like the server")
+                return Network(network.name, "according to the server")
         return ASSUMED
 
     def _add_proof(self, payment: RealTransaction) -> RealTransaction:
@@ -203,14 +215,14 @@ class Esplora:
         try:
             status = msgspec.json.decode(self._get(f"{route}/status"), type=_Status)
             if not status.confirmed:
-                return replace(payment, origin=f"{payment.origin} It says that no block has it yet.")
+                return replace(payment, origin=f"{payment.origin} The server says it isn't in a block yet.")
             block_hash = bytes.fromhex(status.block_hash)
             proof = msgspec.json.decode(self._get(f"{route}/merkle-proof"), type=_Proof)
             siblings = tuple(map(bytes.fromhex, proof.merkle))
             block = parse_block(bytes.fromhex(self._get(f"block/{block_hash.hex()}/header").decode()))
         except (ValueError, RecursionError, msgspec.DecodeError):
-            raise ServerProblem(f"{self._host} doesn't answer as Esplora does.") from None
-        false_proof = ServerProblem(f"{self._host} has sent a false proof that this transaction is in a block.")
+            raise ServerProblem(f"{self._host} doesn't respond like an Esplora server.") from None
+        false_proof = ServerProblem(f"{self._host} sent an invalid proof that this transaction is in a block.")
         if block is None or block.header.hash != block_hash:
             raise false_proof
         header = block.header
@@ -221,7 +233,7 @@ class Esplora:
             payment,
             inclusion=BlockProof(header, proof.pos, siblings),
             rules=Rules.at(network, proof.block_height, block_hash),
-            origin=f"{payment.origin} It lists its block at height {proof.block_height}.",
+            origin=f"{payment.origin} The server lists its block at height {proof.block_height}.",
         )
 
     def _download(self, kind: str, name: str, verify: Callable[[bytes], T | None]) -> T:
@@ -243,7 +255,7 @@ class Esplora:
     def _get(self, route: str) -> bytes:
         """Return the body of an answer. A busy server is asked again after the time that it names, or a growing one."""
         if self._failures >= MAX_FAILURES:
-            raise ServerProblem(f"{self._host} is not answering at present. Try again later.")
+            raise ServerProblem(f"{self._host} is not responding. Try again later.")
         self._failures += 1
         request = Request(f"{self.url}/{route}", headers=HEADERS)
         for attempt in range(ATTEMPTS):
@@ -260,7 +272,7 @@ class Esplora:
                     self._next_s = time.monotonic() + self._compute_wait(error, attempt)
             except (OSError, HTTPException, ValueError) as error:
                 raise ServerProblem(f"{self._host} can't be reached: {getattr(error, 'reason', error)}") from None
-        raise ServerProblem(f"{self._host} is busy or is limiting requests (status {status}). Try later.")
+        raise ServerProblem(f"{self._host} is busy or is limiting requests (status {status}). Try again later.")
 
     def _compute_wait(self, error: HTTPError, attempt: int) -> float:
         """Return how long to wait after an error. Raises ServerProblem if asking again is of no use."""
@@ -269,13 +281,13 @@ class Esplora:
             raise _NotFound(f"{self._host} has no such block or transaction.")
         if error.code not in _PASSING_ERRORS:
             target = clean(error.headers.get("Location", ""), 100)
-            reason = f"it refers to {target}" if target else responses.get(error.code, "an unknown error")
-            raise ServerProblem(f"{self._host} answers with status {error.code}: {reason}.")
+            reason = f"it redirects to {target}" if target else responses.get(error.code, "an unknown error")
+            raise ServerProblem(f"{self._host} responded with status {error.code}: {reason}.")
         asked = error.headers.get("Retry-After", "")
         wait_s = int(asked) if re.fullmatch(r"[0-9]{1,6}", asked) else 5 * PAUSE_S * 2**attempt
         if wait_s > MAX_WAIT_S:
             self._failures = MAX_FAILURES
-            raise ServerProblem(f"{self._host} asks for a pause of {wait_s} seconds. Try again after that.")
+            raise ServerProblem(f"{self._host} asked you to wait. Try again in {wait_s} seconds.")
         return wait_s
 
 

@@ -24,7 +24,7 @@ _ENVELOPE_ITEMS: Final = (4, 5)
 """A transaction with blobs travels in a list with them, their commitments and proofs, and since EIP-7594 a version."""
 MAX_LISTED: Final = 8
 """The number of blob hashes or authorizations that are spelled out."""
-RULES: Final = "the rules of Ethereum's fork Osaka (2025)"
+RULES: Final = "the rules of Ethereum's Osaka fork (2025)"
 MAX_INITCODE_BYTES: Final = 49_152
 
 
@@ -78,7 +78,7 @@ class RealEthereumTransaction:
     @property
     def chain(self) -> Chain:
         """The network that it was signed for."""
-        return CHAINS.get(self.chain_id, Chain(f"the chain with the ID {self.chain_id}", "coins"))
+        return CHAINS.get(self.chain_id, Chain(f"the chain with ID {self.chain_id}", "coins"))
 
     @cached_property
     def signer(self) -> bytes | None:
@@ -116,12 +116,16 @@ class RealEthereumTransaction:
         return tuple(self._iter_checks())
 
     def _iter_checks(self) -> Iterator[DataCheck]:
-        good = f"It recovers to the signer 0x{(self.signer or b'').hex()}. Any change would give a different signer."
-        yield build_check("signature", holds=self.signer is not None, good=good, bad="It is nobody's.")
+        good = f"The recovered signer is 0x{(self.signer or b'').hex()}. Any change would give a different signer."
+        yield build_check("signature", holds=self.signer is not None, good=good, bad="No signer can be recovered.")
         yield self._check_low_s()
         problem = self._find_malformed()
         yield build_check("form", holds=not problem, good="It has the fields that its type requires.", bad=problem)
-        yield skip_check("gas limit", "What it needs depends on its form.") if problem else self._check_gas()
+        yield (
+            skip_check("gas limit", "The gas required can't be calculated for a malformed transaction.")
+            if problem
+            else self._check_gas()
+        )
         yield from self._iter_size_checks()
         if "max_tip_per_gas" in self.items:
             is_covered = self.get_number("max_tip_per_gas") <= self.get_number("max_fee_per_gas")
@@ -129,15 +133,15 @@ class RealEthereumTransaction:
         if "blob_hashes" in self.items:
             yield skip_check("blobs", "Only their hashes are part of the transaction.")
         if "authorizations" in self.items:
-            yield skip_check("authorizations", "The chain skips any whose signature, chain ID or nonce doesn't fit.")
-        yield skip_check("account", "Only the chain knows the nonce and the balance.")
-        yield skip_check("base fee", "Only the chain knows whether it offers enough per gas.")
+            yield skip_check("authorizations", "The chain skips any with an invalid signature, chain ID or nonce.")
+        yield skip_check("account", "The chain is needed to check the nonce and balance.")
+        yield skip_check("base fee", "The chain is needed to check that it offers enough per gas.")
         yield skip_check("execution", "No code was run. It may fail, or behave differently from what the review says.")
 
     def _break_later_rule(self, name: str, rule: str, problem: str, newest_type: int) -> DataCheck:
         """Return a check that a rule fails. Only types up to ``newest_type`` existed before that rule."""
         if not self.chain.is_ethereum:
-            return skip_check(name, f"Its chain may allow what Ethereum has refused since {rule}: {problem}.")
+            return skip_check(name, f"It breaks {rule}, which may not apply on its chain: {problem}.")
         if self.type > newest_type:
             return DataCheck(name, CheckOutcome.FAILED, f"It breaks {rule}: {problem}.")
         return build_outdated(name, rule, problem)
@@ -151,7 +155,7 @@ class RealEthereumTransaction:
     def _check_low_s(self) -> DataCheck:
         if self.get_number("s") > N // 2:
             return self._break_homestead("low s", "s must be in the lower half of its range")
-        return DataCheck("low s", CheckOutcome.OK, "The signature has the one form that EIP-2 allows.")
+        return DataCheck("low s", CheckOutcome.OK, "The signature is in the only form that EIP-2 allows.")
 
     def _find_malformed(self) -> str:
         """Return a sentence about the first field that no chain accepts; empty if there is none."""
@@ -161,9 +165,9 @@ class RealEthereumTransaction:
             except ValueError as error:
                 return f"For its {name.replace('_', ' ')}, {error}."
         if (needed := _NEEDED_LISTS.get(self.type)) and not (self.items["to"] and self.items[needed]):
-            return f"Its type needs a recipient and {needed.replace('_', ' ')}."
+            return f"This transaction type requires a recipient and {needed.replace('_', ' ')}."
         if self.type and not self.chain_id:
-            return "Its type needs a chain ID."
+            return "This transaction type requires a chain ID."
         if any(digest[0] != gas.BLOB_HASH_VERSION for digest in self.items.get("blob_hashes", ())):
             return f"A blob hash must begin with its version, {gas.BLOB_HASH_VERSION}."
         return "No account can use a nonce this high (EIP-2681)." if self.get_number("nonce") >= gas.MAX_NONCE else ""
@@ -177,7 +181,7 @@ class RealEthereumTransaction:
         intrinsic, floor = gas.compute_intrinsic_gas(self.items["data"], creates, *counts)
         as_call, _ = gas.compute_intrinsic_gas(self.items["data"], False, *counts)
         needed = max(intrinsic, floor)
-        problem = f"it needs at least {needed} gas, and allows {limit}"
+        problem = f"it needs at least {needed} gas, but its limit is {limit}"
         if limit < as_call:
             return DataCheck(name, CheckOutcome.FAILED, f"Too low: {problem}.")
         if creates and limit < as_call + gas.TRANSACTION_CREATE:
@@ -190,14 +194,14 @@ class RealEthereumTransaction:
             return self._break_later_rule(
                 name, "EIP-7825 (2025)", f"it exceeds {gas.MAX_TRANSACTION_GAS}", newest_type=4
             )
-        return DataCheck(name, CheckOutcome.OK, f"It covers the {needed} gas that are due even if no code runs.")
+        return DataCheck(name, CheckOutcome.OK, f"It covers the {needed} gas that is charged even if no code runs.")
 
     def _iter_size_checks(self) -> Iterator[DataCheck]:
         if not self.items["to"] and len(self.items["data"]) > MAX_INITCODE_BYTES:
             problem = f"its code has more than {MAX_INITCODE_BYTES} bytes"
             yield self._break_later_rule("size", "EIP-3860 (2023)", problem, newest_type=2)
         blobs = len(self.items.get("blob_hashes", ()))
-        problem = f"it has {blobs} blobs, and may have {gas.MAX_BLOBS['osaka']}"
+        problem = f"it has {blobs} blobs, but the maximum is {gas.MAX_BLOBS['osaka']}"
         if blobs > gas.MAX_BLOBS["prague"]:
             yield DataCheck("size", CheckOutcome.FAILED, f"Too large: {problem}.")
         elif blobs > gas.MAX_BLOBS["osaka"]:
@@ -219,7 +223,7 @@ def read_ethereum(raw: bytes) -> RealEthereumTransaction | None:
     if kind == 3 and len(values) in _ENVELOPE_ITEMS and isinstance(values[0], list):
         values = values[0]
         raw = raw[:1] + encode_rlp(values)
-        origin = "It came with its blobs, which are left out here, as in a block."
+        origin = "Its blobs are left out here, as they would be in a block."
     if len(values) != len(_FIELDS[kind]):
         return None
     items = dict(zip(_FIELDS[kind], values, strict=True))

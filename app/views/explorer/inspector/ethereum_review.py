@@ -106,7 +106,7 @@ def _read_token_call(call: Call, signer: Address) -> Effects:
         case "approve" | "increaseAllowance" if number >= UNLIMITED * 10**DECIMALS:
             permission = Permission(party, f"any amount of your {tokens}", is_unlimited=True)
         case "approve" if not number:
-            permission = Permission(party, f"your {tokens} (but may take item #0, if they are NFTs)", is_revoked=True)
+            permission = Permission(party, f"your {tokens} (but can take item #0, if they are NFTs)", is_revoked=True)
         case "approve":
             permission = Permission(party, f"up to {units} {or_item}")
         case "increaseAllowance":
@@ -120,7 +120,7 @@ def _iter_delegations(payment: RealEthereumTransaction) -> Iterator[SigningWarni
     delegates = dict.fromkeys(item[1] for item in payment.items.get("authorizations", ()) if any(item[1]))
     for delegate in [*delegates][:MAX_LISTED]:
         text = (
-            f"Delegation: the code at 0x{delegate.hex()} gets full control of the account that has authorised it, "
-            "and can take everything in it, until that is revoked."
+            f"Delegation: the code at 0x{delegate.hex()} gets full control of the account that authorised it. "
+            "It can take everything in the account until the delegation is revoked."
         )
         yield SigningWarning("unlimited-approval", text)

@@ -29,7 +29,7 @@ from app.views.explorer.inspector.transactions import RealTransaction
 PAY_TO_KEY_HASH: Final = "DUP HASH160 keyhash(Ana) EQUALVERIFY CHECKSIG"
 LOCK_HEIGHT: Final = 900_000
 LEAF_VERSION: Final = 0xC0
-MADE_UP: Final = "An example with throwaway keys, which was never broadcast."
+MADE_UP: Final = "This example uses throwaway keys and was never broadcast."
 Pair = tuple[Tx, Tx]
 """A transaction that pays to a lock, and one that spends that output."""
 
@@ -93,17 +93,17 @@ class Example(NamedTuple):
 EXAMPLES: Final = {
     "payment": Example(
         "A plain payment",
-        "To a key's hash (P2PKH): show the key, and sign.",
+        "To spend it, show the key and sign (P2PKH).",
         partial(_spend_legacy, PAY_TO_KEY_HASH, "sig(Ana) key(Ana)"),
     ),
     "public-key": Example(
         "Pay to public key",
-        "The oldest lock (P2PK): sign for this key.",
+        "The oldest lock (P2PK): sign with this key.",
         partial(_spend_legacy, "key(Ana) CHECKSIG", "sig(Ana)"),
     ),
     "multisig": Example(
         "Multisig",
-        "Two of three sign, behind a script's hash (P2SH).",
+        "Two of three keys must sign (wrapped in P2SH).",
         partial(_spend_legacy, "2 key(Ana) key(Ben) key(Chen) 3 CHECKMULTISIG", "0 sig(Ana) sig(Chen)", is_hashed=True),
     ),
     "time-lock": Example(
@@ -118,7 +118,7 @@ EXAMPLES: Final = {
         "Ben can spend it by revealing a secret.",
         partial(_spend_legacy, "SHA256 sha256(open sesame) EQUALVERIFY key(Ben) CHECKSIG", "sig(Ben) 'open sesame'"),
     ),
-    "segwit": Example("SegWit", "The signature is outside the ID (P2WPKH).", _spend_segwit),
+    "segwit": Example("SegWit", "The ID excludes the signature (P2WPKH).", _spend_segwit),
     "taproot": Example("Taproot by key", "One Schnorr signature (P2TR).", partial(_spend_taproot, by_script=False)),
     "tapscript": Example(
         "Taproot by script", "The same output, spent by its hidden script.", partial(_spend_taproot, by_script=True)

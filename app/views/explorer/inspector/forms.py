@@ -11,15 +11,16 @@ from chain.errors import ChainroomError
 RAW_KEYS: Final = ("result", "hex", "raw", "rawTransaction", "raw_transaction", "rawtx", "psbt")
 """Where JSON has its data: in an answer of JSON-RPC, of bitcoin-cli, or of one of Ethereum's signers."""
 BLOCK_FILE: Final = (
-    "This is one of Bitcoin Core's block files (blk*.dat), or a part of one, but not a single block. "
-    "“bitcoin-cli getblock HASH 0” prints one."
+    "This is all or part of a Bitcoin Core block file (blk*.dat), not a single block. "
+    "To get one block, run “bitcoin-cli getblock HASH 0”."
 )
 _PSBT: Final = (
     "This is a partially signed transaction (PSBT). "
     "Once it is signed, “bitcoin-cli finalizepsbt” prints the raw transaction."
 )
 _SCRIPT: Final = (
-    "This is a script, not a transaction. Step through it in “Real Bitcoin data”, as “A script of your own”."
+    "This is a script, not a transaction. To step through it, open “Real Bitcoin data” and choose "
+    "“A script of your own”."
 )
 _TEXTS: Final = {
     r"cHNidP[\w+/=\s]*": _PSBT,
@@ -34,7 +35,7 @@ _TEXTS: Final = {
 _MAX_NAMED_LETTERS: Final = 2000
 _SIZES: Final = {
     20: "These 20 bytes may be an address. Only blocks and transactions can be checked.",
-    32: "These 32 bytes may be a hash, which names a block or transaction but isn't its data.",
+    32: "These 32 bytes may be a hash, which identifies a block or transaction but isn't its raw data.",
 }
 _MAGICS: Final = tuple(map(bytes.fromhex, ("f9beb4d9", "0b110907", "1c163f28", "0a03cf40", "fabfb5da")))
 """How a record of a block file begins on each network. Source: Bitcoin Core, ``pchMessageStart``."""
@@ -76,20 +77,20 @@ def unwrap_json(text: str, keys: tuple[str, ...] = RAW_KEYS) -> str:
     try:
         value = json.loads(text)
     except (ValueError, RecursionError):
-        raise UnreadableData("This begins as JSON, but is cut off or damaged.") from None
+        raise UnreadableData("This looks like JSON, but it is cut off or damaged.") from None
     while not isinstance(value, str):
         match value:
             case [only]:
                 value = only
             case [_, *_]:
-                raise UnreadableData(f"This JSON is a list of {len(value)}. Give one at a time.")
+                raise UnreadableData(f"This JSON is a list of {len(value)} items. Open them one at a time.")
             case dict() if present := [key for key in keys if value.get(key)]:
                 value = value[present[0]]
             case {"error": error} if error:
-                raise UnreadableData("This JSON is a node's error message, without any data.")
+                raise UnreadableData("This JSON is an error message from a node and contains no data.")
             case _:
                 raise UnreadableData(
-                    "This JSON has no raw data, such as a field “hex”. A node prints that for “getrawtransaction ID”, "
+                    "This JSON has no raw data, such as a “hex” field. Get it from a node with “getrawtransaction ID”, "
                     "“getblock HASH 0” or “eth_getRawTransactionByHash”."
                 )
     return value

@@ -13,22 +13,22 @@ from app.views.explorer.raw import ByteRange
 from chain.contracts.rlp import encode_rlp
 
 _MEANINGS: Final = {
-    "version": "Determines which rules apply. Numbers are stored with their lowest byte first.",
-    "previous block": "The hash of the previous header, with its bytes in the reverse of the usual order.",
+    "version": "Determines which rules apply. Numbers are stored with the least significant byte first.",
+    "previous block": "The hash of the previous header, with its bytes in reverse order.",
     "Merkle root": "One hash that commits to all transactions and their order.",
     "time": "Seconds since 1970, by the miner's clock.",
-    "bits": "The target in a short form: three digits and an exponent, in base 256.",
+    "bits": "The target in compact form: three digits and an exponent, in base 256.",
     "nonce": "The number that miners vary until the header's hash meets the target.",
     "count": "The number of items that follow.",
     "length": "The number of bytes that follow.",
-    "SegWit marker": "Says that witnesses follow the outputs (BIP 144). It is not part of the ID.",
+    "SegWit marker": "Indicates that witnesses follow the outputs (BIP 144). It is not part of the ID.",
     "source": "The ID of the transaction whose output is spent; zeros in a coinbase.",
     "source index": "Which output of that transaction is spent.",
     "script": "In an input, the unlocking script, or a coinbase's free text. In an output, the locking script.",
-    "sequence": "Switches the lock time on, and can demand a wait after the spent output (BIP 68).",
-    "amount": "Satoshis; a bitcoin has 100 000 000.",
+    "sequence": "Enables the lock time, and can require the spent output to have a minimum age (BIP 68).",
+    "amount": "The amount in satoshis. One bitcoin is 100 000 000 satoshis.",
     "item": "An item of the witness, such as a signature or a script. It is not part of the ID.",
-    "lock time": "The height or time after which a block may contain the transaction; 0 means immediately.",
+    "lock time": "The height or time after which the transaction can be mined; 0 means immediately.",
 }
 
 

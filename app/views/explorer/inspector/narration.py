@@ -62,8 +62,8 @@ def explain_instruction(instruction: ScriptWord) -> str:
     if name.startswith("OP_NOP"):
         return "Does nothing."
     if name in DISABLED:
-        return "Is disabled: the script fails, even in a branch that isn't taken."
-    return "Has no meaning yet: the script fails if it is executed."
+        return "This opcode is disabled: the script fails, even in a branch that isn't taken."
+    return "This opcode has no meaning yet: the script fails if it is executed."
 
 
 def describe_verdict(trace: ScriptTrace) -> str:

@@ -69,7 +69,7 @@ def _get_genesis(name: str) -> BlockHeader:
 def find_by_genesis(block_hash: bytes) -> Network | None:
     """Return the network that begins with a block."""
     names = [name for name in NETWORKS if _get_genesis(name).hash == block_hash]
-    return Network(names[0], "by the hash of its genesis block") if names else None
+    return Network(names[0], "judging by the hash of its genesis block") if names else None
 
 
 def identify_network(block: Block, height: int | None) -> Network:

@@ -41,7 +41,7 @@ NOUNS: Final = {
     RealEthereumTransaction: "Ethereum transaction",
 }
 _LOCKS: Final = {"p2ms": "multisig", "nulldata": "data", "unknown": "script", "witness_unknown": "script"}
-REVIEW: Final = "What a wallet would tell its signer"
+REVIEW: Final = "What a wallet would show before signing"
 NARROW_CELLS: Final = 80
 FRAME_CELLS: Final = 6
 LABEL_CELLS: Final = 23
@@ -120,7 +120,7 @@ def _list_block_facts(block: RealBlock) -> dict[str, str]:
         "nonce": str(header.nonce),
     }
     if block.block.transactions:
-        facts["height"] = "not stated" if block.height is None else f"{block.height}, by its own account"
+        facts["height"] = "not stated" if block.height is None else f"{block.height}, as stated in the block"
         facts["transactions"] = format_count(len(block.block.transactions))
         facts["size"] = f"{format_count(len(block.raw))} bytes, weight {format_count(block.block.weight)}"
         facts["reward"] = format_bitcoin(block.reward)
@@ -178,7 +178,7 @@ def _build_page(specimen: Specimen, width: int) -> Page:
 def _describe_basis(specimen: Specimen) -> str:
     if isinstance(specimen, RealEthereumTransaction):
         return f"For {specimen.chain.name}, under {RULES}."
-    return f"Judged for {specimen.rules.network.name}, under {specimen.rules.describe()}."
+    return f"Checked for {specimen.rules.network.name}, under {specimen.rules.describe()}."
 
 
 def _build_review(review: Preview, width: int) -> Table[Cell]:
@@ -254,7 +254,7 @@ def _build_tree(block: RealBlock) -> Table[list[bytes]]:
         hashes = " ".join(node.hex()[:digits] for node in level[:MAX_LEVEL_HASHES])
         return Cell(format_count(len(level)), "muted"), Cell(hashes + (" …" if len(level) > MAX_LEVEL_HASHES else ""))
 
-    text = "Each hash is the double SHA-256 of the two below it. The top one is the root; the lowest are the IDs."
+    text = "Each hash is the double SHA-256 of the two below it. The root is at the top, and the IDs are at the bottom."
     columns = (Column("hashes", 6, "right"), Column("from the root down to the transactions", 20, is_flexible=True))
     return Table(
         MERKLE_TREE, columns, block.tree[::-1], build_row, explain=lambda _: Explanation(MERKLE_TREE, text=text)

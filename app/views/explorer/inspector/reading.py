@@ -68,7 +68,7 @@ def read_specimen(raw: bytes, earlier: Sequence[Specimen] = (), network: Network
     if not raw:
         raise UnreadableData("There is no data here.")
     if len(raw) > MAX_BYTES:
-        raise UnreadableData(f"This has {len(raw)} bytes, but no Bitcoin block has more than {MAX_BYTES}.")
+        raise UnreadableData(f"The data is {len(raw)} bytes long, but a Bitcoin block can't exceed {MAX_BYTES} bytes.")
     if (ethereum := read_ethereum(raw)) is not None:
         return ethereum
     known = _collect_transactions(earlier)
@@ -79,8 +79,8 @@ def read_specimen(raw: bytes, earlier: Sequence[Specimen] = (), network: Network
         return RealBlock(raw, block, known, network=network)
     raise UnreadableData(
         name_bytes(raw)
-        or f"These {len(raw)} bytes are not a whole Bitcoin block, header or transaction, nor an Ethereum transaction "
-        "with its signature. They may be cut off, or have something added."
+        or f"These {len(raw)} bytes are not a complete Bitcoin block, header or transaction, or a signed Ethereum "
+        "transaction. The data may be cut off or contain extra bytes."
     )
 
 
@@ -148,4 +148,4 @@ def flip_bit(specimen: Specimen, offset: int, field: str) -> Specimen:
         return replace(specimen, raw=raw, transaction=transaction, origin=origin, is_copy_doubtful=False)
     if isinstance(specimen, RealEthereumTransaction) and (ethereum := read_ethereum(raw)):
         return replace(ethereum, origin=origin)
-    raise UnreadableData(f"With that bit of “{field}” changed, the bytes can't even be read, so every node drops them.")
+    raise UnreadableData(f"With that bit of “{field}” changed, the data can't even be parsed, so every node drops it.")

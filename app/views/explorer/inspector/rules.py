@@ -51,7 +51,7 @@ class Rules(NamedTuple):
         later = [fork for fork in SOFT_FORKS if fork.flag not in self.flags]
         if self.height is None and not later:
             return "today's consensus rules"
-        era = "of the first years" if self.height is None else f"at height {self.height}"
+        era = "of the early years" if self.height is None else f"at height {self.height}"
         return f"the consensus rules {era}" + (f", before BIP {later[0].bip}" if later else "")
 
 

@@ -196,8 +196,8 @@ def _count_annexes(witness: Sequence[bytes]) -> int:
 
 _UNLOCKING: Final = ("unlocking script", "The spender's script (scriptSig) runs first, on an empty stack.")
 _LOCKING: Final = ("locking script", "The script of the spent output (scriptPubKey) takes over the stack.")
-_REDEEM: Final = ("redeem script", "The lock named this script's hash (P2SH), so now the script itself runs.")
-_WITNESS: Final = ("witness script", "SegWit: the lock named a hash. The script behind it runs on the witness items.")
+_REDEEM: Final = ("redeem script", "The lock contains this script's hash (P2SH), so now the script itself runs.")
+_WITNESS: Final = ("witness script", "SegWit: the lock contains a hash. The matching script runs on the witness items.")
 _TAPSCRIPT: Final = ("tapscript", "Taproot: the output's key commits to this script, which runs on the witness items.")
 _KEY_PATH: Final = ("key path", "Taproot: the witness is one signature for the output's key, so no script runs.")
 

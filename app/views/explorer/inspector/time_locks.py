@@ -47,13 +47,13 @@ def iter_lock_checks(transaction: Tx, rules: Rules) -> Iterator[DataCheck]:
     ]
     if waits:
         others = f" The same goes for {plural(len(waits) - 1, 'other input')}." if waits[1:] else ""
-        yield skip_check("relative lock time", f"Only the chain shows whether {waits[0]}.{others}")
+        yield skip_check("relative lock time", f"The chain is needed to check whether {waits[0]}.{others}")
 
 
 def _check_lock_time(transaction: Tx, height: int | None) -> DataCheck:
     if all(spending.sequence == SEQUENCE_FINAL for spending in transaction.vin):
         return DataCheck("lock time", CheckOutcome.OK, "It has no effect, since every input's sequence is final.")
-    demand = f"It may be mined only after {describe_lock_time(transaction.lock_time)}"
+    demand = f"It can be mined only after {describe_lock_time(transaction.lock_time)}"
     if height is None or transaction.lock_time >= LOCKTIME_THRESHOLD:
         return skip_check("lock time", f"{demand}.")
     return build_check(

@@ -41,7 +41,7 @@ SIGNATURE_WORK: Final = 200
 BYTES_PER_WORK: Final = 2
 EXPLAINING_RUNS: Final = len(SOFT_FORKS) + 2
 """How often the scripts of a failed input may run again, to find out why and since when they fail."""
-TOO_MUCH: Final = "Its scripts were not run, since those of so large a transaction would take too long."
+TOO_MUCH: Final = "The transaction is so large that its scripts would take too long to run."
 MATURITY: Final = skip_check("maturity", f"A coinbase's outputs can be spent only after {COINBASE_MATURITY} blocks.")
 KnownTransactions = Mapping[bytes, Tx]
 """Transactions by their ID, whose outputs others may spend."""
@@ -141,7 +141,9 @@ class RealTransaction:
         name = f"input {index}"
         source = self.transaction.vin[index].prev_out
         if self.spent[index] is None and source.tx_id in self.known:
-            return DataCheck(name, CheckOutcome.FAILED, f"The transaction that it names has no output {source.vout}.")
+            return DataCheck(
+                name, CheckOutcome.FAILED, f"The transaction that it refers to has no output {source.vout}."
+            )
         if self.spent[index] is None:
             return skip_check(name, f"The output that it spends is unknown. {self.gaps.get(source.tx_id, '')}".strip())
         if not self.can_run(index):
@@ -150,7 +152,9 @@ class RealTransaction:
         if not error:
             return DataCheck(name, CheckOutcome.OK, "Its scripts unlock the output that it spends.")
         if self.is_copy_doubtful and (code == "WITNESS_UNEXPECTED" or is_segwit(self._list_locks(index)[-1])):
-            return skip_check(name, "Its witness is missing or wrong in this copy. Another with the same ID may pass.")
+            return skip_check(
+                name, "Its witness is missing or wrong in this copy. Another copy with the same ID may pass."
+            )
         if EXPLAINING_RUNS * self.estimate_work(index) > MAX_WORK:
             text = f"Invalid under {self.rules.describe()}: {read_errors().get(code, error)}."
             return DataCheck(name, CheckOutcome.FAILED, text)
@@ -190,7 +194,7 @@ class RealTransaction:
         if self.fee is None:
             unknown = plural(sum(output is None for output in self.spent), "input")
             return DataCheck("amounts", CheckOutcome.UNKNOWN, f"The value of {unknown} is unknown, and so is the fee.")
-        good = f"The inputs cover the outputs, and leave a fee of {format_bitcoin(self.fee)}."
+        good = f"The inputs cover the outputs and leave a fee of {format_bitcoin(self.fee)}."
         bad = f"The outputs exceed the inputs by {format_bitcoin(-self.fee)}."
         return build_check("amounts", holds=self.fee >= 0, good=good, bad=bad)
 
@@ -200,26 +204,31 @@ class RealTransaction:
         return tuple(self._iter_checks())
 
     def _iter_checks(self) -> Iterator[DataCheck]:
-        yield try_check("form", self.transaction.assert_valid, "It follows the rules for any transaction.")
+        yield try_check("form", self.transaction.assert_valid, "It follows the rules that apply to all transactions.")
         if self.inclusion is not None:
             header, position, siblings = self.inclusion
             is_proven = climb(self.id, position, siblings)[-1] == header.merkle_root
-            good = f"A Merkle proof leads from its ID to the root of block {header.hash.hex()}."
-            bad = "Its ID doesn't lead to the block's Merkle root."
+            good = f"A Merkle proof links its ID to the root of block {header.hash.hex()}."
+            bad = "The proof doesn't link its ID to the block's Merkle root."
             yield build_check("in its block", holds=is_proven, good=good, bad=bad)
         if self.transaction.is_coinbase:
-            yield skip_check("reward", "What a coinbase may pay depends on its whole block.")
+            yield skip_check("reward", "The whole block is needed to check a coinbase's reward.")
         else:
             yield self.check_amounts()
             yield from self.input_checks
             yield from self._iter_source_checks()
         yield from iter_lock_checks(self.transaction, self.rules)
-        yield skip_check("confirmation", self.gaps.get(self.id, "Only the chain shows whether it is confirmed."))
+        yield skip_check(
+            "confirmation", self.gaps.get(self.id, "The chain is needed to check whether it is confirmed.")
+        )
         if self.inclusion is None and not self.transaction.is_coinbase:
-            yield skip_check("relay policy", "Nodes may refuse to relay a valid transaction, as for a low fee or dust.")
+            yield skip_check(
+                "relay policy",
+                "Nodes may refuse to relay a valid transaction, for example if it has a low fee or dust outputs.",
+            )
 
     def _iter_source_checks(self) -> Iterator[DataCheck]:
-        yield skip_check("no double spend", "Only the whole chain shows that its inputs were unspent.")
+        yield skip_check("no double spend", "The full chain is needed to check that its inputs were unspent.")
         sources = (self.known.get(spending.prev_out.tx_id) for spending in self.transaction.vin)
         if any(source is None or source.is_coinbase for source in sources):
             yield MATURITY

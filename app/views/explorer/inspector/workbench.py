@@ -50,11 +50,26 @@ def choose_coins(wallet: Sequence[int], inputs: Sequence[int], *, price: int, ch
     """Return the payment that spends some of a wallet's coins. Raises InvalidInput."""
     outputs = [amount for amount in (price, change) if amount]
     if not inputs or Counter(inputs) - Counter(wallet):
-        raise InvalidInput("inputs", " ".join(map(str, inputs)), "whole coins of yours, each once")
+        raise InvalidInput(
+            "inputs",
+            " ".join(map(str, inputs)),
+            "whole coins of yours, each once",
+            sentence="Choose one or more whole coins from your wallet as inputs, and use each coin only once.",
+        )
     if not outputs or min(outputs) < DUST:
-        raise InvalidInput("output", min(outputs, default=0), f"{DUST} or more: nodes don't relay dust")
+        raise InvalidInput(
+            "output",
+            min(outputs, default=0),
+            f"{DUST} or more: nodes don't relay dust",
+            sentence=f"Each output must be at least {DUST} satoshis, because nodes don't relay dust.",
+        )
     if sum(outputs) > sum(inputs):
-        raise InvalidInput("outputs", sum(outputs), f"at most the {sum(inputs)} of the inputs")
+        raise InvalidInput(
+            "outputs",
+            sum(outputs),
+            f"at most the {sum(inputs)} of the inputs",
+            sentence=f"The outputs add up to {sum(outputs)} satoshis, but the inputs are worth only {sum(inputs)}.",
+        )
     left = (*(Counter(wallet) - Counter(inputs)).elements(), *filter(None, [change]))
     size = compute_virtual_size(len(inputs), len(outputs))
     return CoinChoice(len(outputs), size, sum(inputs) - sum(outputs), left)

@@ -106,7 +106,7 @@ def test_explains_a_call_that_exceeds_the_block_gas_limit(host: MemoryHost) -> N
     host.set_account(LOOPS, Account(1, 0))
     host.set_code(LOOPS, bytes.fromhex("5b5f56"))  # JUMPDEST, jump to 0
     problem, location, advice = explain_data(host, LOOPS, b"", Abi(), gas=100_000)
-    assert "100 000 gas in a block of this run" in problem
+    assert "100 000 gas that a block allows in this run" in problem
     assert location == ""
     assert "into several transactions" in advice
 

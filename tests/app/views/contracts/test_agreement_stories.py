@@ -139,7 +139,7 @@ def test_draws_every_batch_affected_by_a_recall(story_at):
     assert reds.count("╭") == count(get_field(story, "reached"))
     assert "▸" in reds
     later = story_at("supply_chain")
-    assert get_field(later, "reached").note == "none is live"
+    assert get_field(later, "reached").note == "none on sale"
     assert simulation.now_us > recalled
 
 
@@ -227,6 +227,6 @@ def test_sealed_bids_are_hidden_until_revealed(story_at):
     opened = [rows for rows in seen if any("highest" in row for row in rows)]
     assert any("╶┘" not in "".join(rows) for rows in sealed)
     assert opened
-    assert any("pays the second bid" in rows[-1] for rows in seen if rows)
+    assert any("pays the runner-up bid" in rows[-1] for rows in seen if rows)
     stairs = story_at("auction", 4 * MINUTE).charts[0].series[0].points
     assert [y for _, y in stairs] == sorted(y for _, y in stairs)

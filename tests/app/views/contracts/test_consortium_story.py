@@ -34,7 +34,7 @@ async def test_a_private_chain_opens_on_its_members_and_outsiders(start_still: S
         app.play(120)
         await pilot.pause()
         text = app.get_text()
-        assert "n11 may now read the chain" in text
+        assert "n11 can now read the chain" in text
         assert "outsiders     n11" not in text
 
 
@@ -44,7 +44,7 @@ def test_only_its_recipients_may_see_a_confidential_text() -> None:
     shared = next(iter(simulation.world.tables.payloads.records.values()))
     assert "confidential" not in story_at(simulation, shared.shared_us - 1).headline
     story = story_at(simulation, shared.shared_us)
-    assert story.headline.startswith(f"n{shared.origin:02d} sent a confidential text")
+    assert story.headline.startswith(f"n{shared.origin:02d} sent a confidential message")
     assert shared.payload.content.decode() not in repr(story)
     (figure,) = story.figures
     assert isinstance(figure, FlowsFigure)

@@ -55,7 +55,7 @@ def test_shows_trades_charts_and_the_provider_s_position(simulation):
     story = story_at(simulation, 20 * MINUTE)
     values = get_values(story)
     assert "swapped" in story.headline
-    assert "worse than the price before" in story.headline or "arbitrageur" in story.headline
+    assert "worse than the previous price" in story.headline or "arbitrageur" in story.headline
     assert {f"trade-{index}" for index in range(6)} <= set(values)
     loss, earned, total = (float(values[key].removesuffix(" %")) for key in ("loss", "earned", "sum"))
     assert loss <= 0 < earned

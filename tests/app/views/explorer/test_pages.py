@@ -263,7 +263,7 @@ def test_search_finds_only_what_existed(story: Any, holders: Holders) -> None:
     ("text", "words"),
     [
         ("99", "There is no block #99 at"),
-        ("n77", "this network has n00 to n05"),
+        ("n77", "the nodes are n00 to n05"),
         ("zebra", "matches “zebra”. You can search for a height"),
         ("cr1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq", "This address has a typo"),
         ("ffffffffffff", "No block or transaction whose hash begins or ends with ffffffffffff"),

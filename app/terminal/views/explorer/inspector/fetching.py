@@ -55,7 +55,7 @@ class Fetching:
         if IS_POSSIBLE:
             self._ask(lead, [], lambda server, _: _fetch_some_sources(server, payment), show)
         else:
-            self._app.show_notice(f"{lead}Paste the earlier transaction first, then this one again.")
+            self._app.show_notice(f"{lead}Paste the earlier transaction first, then paste this one again.")
 
     def _ask(self, lead: str, fields: list[Field], fetch: Callable[[Esplora, Values], Specimen], show: Show) -> None:
         async def act(values: Values) -> RealItem:
@@ -63,6 +63,6 @@ class Fetching:
             Fetching.server = server.url
             return await prepare(lambda: fetch(server, values))
 
-        lead += "The server sees your IP address and what you ask for. What it sends is checked against its hash."
+        lead += "The server sees your IP address and what you ask for. Downloads are checked against their hashes."
         form = Form("Ask an Esplora server", lead, [*fields, Field("server", "server", self.server)], "Fetch", act=act)
         self._app.push_screen(Dialog(form), lambda exhibit: show(exhibit) if exhibit else None)

@@ -30,14 +30,14 @@ def ask_real(app: Program) -> None:
     """List what can be opened."""
     choices = [
         Choice("example/payment", EXAMPLES["payment"].title, EXAMPLES["payment"].note),
-        Choice(f"example/{GENESIS}", "The genesis block", "Bitcoin's first block, of 3 January 2009."),
-        Choice("given", "Pasted hex, or a file", "Bitcoin data, or an Ethereum transaction."),
-        Choice("own", "A script of your own", "Write a lock and its key, and step through them."),
+        Choice(f"example/{GENESIS}", "The genesis block", "Bitcoin's first block, from 3 January 2009."),
+        Choice("given", "Pasted hex, or a file", "Bitcoin data or an Ethereum transaction."),
+        Choice("own", "A script of your own", "Write a lock and its key, then step through them."),
         Choice("", "Other locks, with throwaway keys"),
         *(Choice(f"example/{name}", *example[:2]) for name, example in EXAMPLES.items() if name != "payment"),
     ]
     if IS_POSSIBLE:
-        choices.append(Choice("", "From the live chain, through a server that you confirm"))
+        choices.append(Choice("", "From the live chain, via a server that you approve"))
         choices.append(Choice("fetch/", "A height or a hash", "Any block or transaction."))
         choices += (Choice(f"fetch/{landmark.query}", landmark.title, landmark.note) for landmark in LANDMARKS)
     app.push_screen(ChoiceDialog("Real Bitcoin data", choices), partial(_choose, app))
@@ -87,13 +87,14 @@ class _GivenForm(Form):
             take_paste=self._take_paste, placeholder="paste here, or type a file's path", compact=True, classes="entry"
         )
         lead = (
-            "Paste raw data from a block explorer or a node. To check a transaction's inputs, open its sources first."
+            "Paste raw data from a block explorer or a node. To check a transaction's inputs, first open "
+            "the transactions that it spends from."
         )
         super().__init__("Open real data", lead, [self._input], "Open", act=lambda _: self._open(self._input.value))
 
     async def _open(self, text: str) -> RealItem:
         if is_query(text):
-            raise Refused("That names a block or transaction, but isn't its data. Look it up on the live chain.")
+            raise Refused("That identifies a block or transaction, but isn't raw data. Look it up on the live chain.")
         return await prepare(partial(_read, text))
 
     def _take_paste(self, text: str) -> bool:
@@ -112,8 +113,10 @@ def _read_32_bits(values: Values, name: str, advice: str) -> int:
 
 def _ask_script(app: Program) -> None:
     def step_through(values: Values) -> None:
-        lock_time = _read_32_bits(values, "height", "The lock time is a block height or a Unix time, below 2³².")
-        sequence = _read_32_bits(values, "sequence", "The sequence is a number below 2³², such as 144 for 144 blocks.")
+        lock_time = _read_32_bits(values, "height", "The lock time must be a block height or Unix time below 2³².")
+        sequence = _read_32_bits(
+            values, "sequence", "The sequence must be a number below 2³², such as 144 for 144 blocks."
+        )
         trace, labels = run_pasted(values["lock"], values["unlock"], lock_time, sequence)
         app.push_screen(ScriptScreen("Your script", trace, labels, TODAY))
 
@@ -124,8 +127,8 @@ def _ask_script(app: Program) -> None:
         Field("sequence", "sequence", "0"),
     ]
     lead = (
-        f"Each word is {WORDS}. CHECKLOCKTIMEVERIFY reads the lock time, and CHECKSEQUENCEVERIFY the sequence, "
-        "which is the number of blocks waited."
+        f"Each word is {WORDS}. CHECKLOCKTIMEVERIFY checks the lock time. CHECKSEQUENCEVERIFY checks the "
+        "sequence (the number of blocks waited)."
     )
     app.push_screen(Dialog(_ScriptForm("A script of your own", lead, fields, "Step through", step_through)))
 

@@ -95,8 +95,8 @@ def build_figure(checked: list[CheckedAnchor], every: int) -> BlocksFigure:
     return BlocksFigure(
         sentence="Anyone who is shown a private block can check it against the public chain.",
         lanes=(
-            Lane("private", "Private chain: block and its hash now", "plain", private),
-            Lane("public", "Public chain: block and the private hash in it", "plain", public),
+            Lane("private", "Private chain: block and its current hash", "plain", private),
+            Lane("public", "Public chain: block and the private hash it stores", "plain", public),
         ),
         columns=SHOWN,
         banner=banner,

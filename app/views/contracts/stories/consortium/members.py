@@ -14,25 +14,25 @@ from chain.simulation.history import Record
 from chain.simulation.world import World
 from chain.units import Address, TimeUs
 
-CAVEAT: Final = "Outsiders can't check this chain: together, its members could rewrite it."
+CAVEAT: Final = "Outsiders can't check this chain, and its members could jointly rewrite it."
 CIRCLES: Final = (
-    ("outsiders", "may not connect"),
+    ("outsiders", "can't connect"),
     ("relays", "see only encrypted data"),
-    ("readers", "may read, not propose"),
-    ("proposers", "may make blocks"),
+    ("readers", "can read, not propose"),
+    ("proposers", "can make blocks"),
 )
 """What nodes are called, by the number of their rights."""
 GRANTED: Final = {
-    Right.JOIN: "{who} may now connect, but not read the chain.",
-    Right.READ: "{who} may now read the chain, including its past.",
-    Right.PROPOSE: "{who} may now propose blocks.",
-    Right.SEND: "More accounts at {who} may now send transactions.",
+    Right.JOIN: "{who} can now connect, but can't read the chain.",
+    Right.READ: "{who} can now read the chain, including its history.",
+    Right.PROPOSE: "{who} can now propose blocks.",
+    Right.SEND: "More accounts at {who} can now send transactions.",
 }
 REVOKED: Final = {
-    Right.JOIN: "{who} may no longer connect, but keeps any data already read.",
-    Right.READ: "{who} may no longer read the chain, but keeps any data already read.",
-    Right.PROPOSE: "{who} may no longer propose blocks.",
-    Right.SEND: "Accounts at {who} may no longer send transactions.",
+    Right.JOIN: "{who} can no longer connect, but keeps any data already read.",
+    Right.READ: "{who} can no longer read the chain, but keeps any data already read.",
+    Right.PROPOSE: "{who} can no longer propose blocks.",
+    Right.SEND: "Accounts at {who} can no longer send transactions.",
 }
 REFUSED: Final = {
     "access/join": "A connection was refused: {reason}.",
@@ -51,7 +51,7 @@ class News(NamedTuple):
 def list_news(world: World, at_us: TimeUs) -> list[News]:
     """Return the opening sentence, and the latest event of each kind."""
     readers = len(world.access.get_allowed(Right.READ, 0))
-    news = [News(-1, f"This chain is for members: {readers} of {plural(world.node_count, 'node')} may read it.")]
+    news = [News(-1, f"This chain is members-only: {readers} of {plural(world.node_count, 'node')} can read it.")]
     news += _list_changed_rights(world, at_us)
     for refusal in _list_refusals(world, at_us)[-1:]:
         template = REFUSED.get(refusal.rule, "A request was refused: {reason}.")
@@ -59,8 +59,8 @@ def list_news(world: World, at_us: TimeUs) -> list[News]:
         news.append(News(refusal.time_us, template.format(node=name_node(world, refusal.node), reason=reason)))
     for shared in _list_shared(world, at_us)[-1:]:
         recipients = join_names([name_node(world, node) for node in shared.members if node != shared.origin])
-        sent = f"{name_node(world, shared.origin)} sent a confidential text to {recipients or 'nobody else'}"
-        news.append(News(shared.shared_us, f"{sent}; other members may see only its hash."))
+        sent = f"{name_node(world, shared.origin)} sent a confidential message to {recipients or 'nobody else'}"
+        news.append(News(shared.shared_us, f"{sent}; other members can see only its hash."))
     return news
 
 
@@ -117,7 +117,7 @@ def build_fields(world: World, at_us: TimeUs) -> tuple[NamedValue, ...]:
         for count, (name, note) in enumerate(CIRCLES)
         if count in rights
     ]
-    shared = plural(len(_list_shared(world, at_us)), "text")
+    shared = plural(len(_list_shared(world, at_us)), "message")
     refused = len(_list_refusals(world, at_us))
     fields = [*reversed(circles), NamedValue("shared", "confidential", shared, note="kept off the chain")]
     if refused:
@@ -144,9 +144,9 @@ def build_figure(world: World, at_us: TimeUs) -> FlowsFigure:
             flows=(barrier,),
         )
     return FlowsFigure(
-        sentence=f"This shows who can see the latest confidential text from {name_node(world, shared[-1].origin)}.",
+        sentence=f"This shows who can see the latest confidential message from {name_node(world, shared[-1].origin)}.",
         holders=(
-            Holder("trusted", "The text", "holds", Slot(0), note=name_nodes(world, trusted)),
+            Holder("trusted", "The message", "holds", Slot(0), note=name_nodes(world, trusted)),
             Holder("readers", "Only its hash", "plain", Slot(1), note=readers),
             Holder("excluded", "Nothing", "plain", Slot(2), note=excluded),
         ),

@@ -65,7 +65,7 @@ async def test_lists_deployed_and_library_contracts(start_still):
             (await go(app, pilot)).show_panel("story")
             await pilot.pause()
             text = app.get_text()
-            assert "The sale is open" in text or "reach the goal" in text or "goal is reached" in text, size
+            assert "The sale is open" in text or "reach the goal" in text or "has been reached" in text, size
             await go(app, pilot, "v")
             text = app.get_text()
             assert "token sale" in text, size

@@ -90,7 +90,7 @@ async def test_steps_into_over_and_out_of_functions_in_other_files(start_still, 
         await open_page(app, sent["deposit"])
         await press(app, pilot, "d", "Bank.sol:58")
         await press(app, pilot, "w", "Owned.sol:10")
-        assert "Owned.sol · gas of each line" in app.get_text()
+        assert "Owned.sol · gas per line" in app.get_text()
         assert "busy = true;" in app.get_text()
         await press(app, pilot, "u", "Bank.sol:20")
         await press(app, pilot, "n", "Bank.sol:21")

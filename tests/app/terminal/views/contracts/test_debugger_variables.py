@@ -78,7 +78,7 @@ async def test_shows_what_the_comments_in_the_source_expect(tmp_path):
 
 async def test_shows_only_the_arguments_of_a_call_into_optimized_code(tmp_path):
     built = await build(tmp_path, SOURCE, gas_limit=900_000)
-    assert "Optimized, because the code was too large" in built.notes[0]
+    assert "The optimizer was used because the code was too large" in built.notes[0]
     deployment = Deployment(built.offered[0].to_json())
     add = deployment.debug("add", 4)
     add.move_end(1)

@@ -196,7 +196,7 @@ async def test_a_failing_call_shows_its_reason_and_advice_before_sending(start_s
         await person.make_wallet(3 * COIN)
         await person.settle()
         await person.choose("")
-        assert "small_, value of type uint128" in await person.press("try", "book", "many")
+        assert "Check “small_”. 'many' is not a valid uint128" in await person.press("try", "book", "many")
         await person.send("book", "3")
         deployed = person.view.query_one("#contracts-deployed", VirtualTable)
         deployed.choose(deployed.count - 1)

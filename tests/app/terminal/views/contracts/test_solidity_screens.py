@@ -42,8 +42,8 @@ class Student(Person):
 async def test_a_contract_with_prices_in_ether_works_after_a_plain_start(start_still):
     async with start_still(size=(80, 24), scenario=DEFAULT_SCENARIO) as (app, pilot):
         student = Student(app, pilot)
-        await student.compile(PAWNSHOP, "Which of the 2")
-        await student.see(r"although the pragma asks for 0\.8\.19", "enter")
+        await student.compile(PAWNSHOP, "Choose one of 2")
+        await student.see(r"although the pragma specifies 0\.8\.19", "enter")
         await student.arrive(WORKSHOP)
         assert "line 22, column 9: This declaration shadows" in app.get_text()
         await student.see(r"deploy\(\)", "enter")

@@ -80,7 +80,7 @@ def test_shows_no_try_where_none_is_made_or_known() -> None:
     assert {row.node: row.status for row in list_rows(manual, manual.now_us) if row.header} == {2: "won"}
     unhashed = start(more="grind_hashes = 0")
     assert {row.status for row in list_rows(unhashed, 0)} == {"at work"}
-    assert "computes none" in Race(unhashed.world, TimeUs(0)).describe_scale()
+    assert "skips the work" in Race(unhashed.world, TimeUs(0)).describe_scale()
     attacked = start()
     for behaviour in ("selfish", "honest"):
         play(attacked, 10)

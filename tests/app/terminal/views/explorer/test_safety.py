@@ -48,8 +48,8 @@ async def test_reversal_probability_matches_published_tables(
                     app.show()
                 await pilot.pause()
                 text = app.get_text()
-                assert f"An attacker with ◂ {percent} % ▸ of all miners' computing power" in text
-                assert f"takes it back with a chance of {chance}." in text
+                assert f"An attacker with ◂ {percent} % ▸ of the total computing power" in text
+                assert f"can reverse it with a probability of {chance}." in text
             await pilot.press(*["right"] * 4)
         await pilot.press(*["left"] * 8, "question_mark")
         assert "0.0914 %" in app.get_text()  # Nakamoto, section 11: q = 0.1, z = 5

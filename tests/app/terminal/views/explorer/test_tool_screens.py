@@ -287,7 +287,7 @@ async def test_a_node_on_another_branch_stores_other_blocks(opened: Opened, stor
         )
         app.push_screen(TamperPage(stale.hash, 4))
         await pilot.pause()
-        assert "does not follow #2" in get_text(app)
+        assert "is not following #2" in get_text(app)
         await press(app, pilot, "e", "x", "r", "R", "u", "question_mark", "escape")
 
 

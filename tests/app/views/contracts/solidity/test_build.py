@@ -37,7 +37,7 @@ async def test_compiles_any_pragma_of_its_series_and_says_so(tmp_path: Path) -> 
     (tmp_path / "A.sol").write_text("pragma solidity >=0.8.0 <0.8.5;", encoding="utf-8")
     source = 'pragma solidity /* ä */\n0.8.19; import "./A.sol";\ncontract M { function f() public pure { uint x; } }'
     built = await build(tmp_path, source)
-    assert built.notes == (f"Compiled with solc {SOLC.version}, although the pragma asks for 0.8.19.",)
+    assert built.notes == (f"Compiled with solc {SOLC.version}, although the pragma specifies 0.8.19.",)
     assert [warning.describe() for warning in built.warnings] == ["line 3, column 41: Unused local variable."]
     assert built.offered[0].source == source
 

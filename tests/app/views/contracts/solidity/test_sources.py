@@ -57,9 +57,9 @@ def test_needs_the_pinned_copy_only_if_the_project_has_none(tmp_path: Path) -> N
         ("../package.json", "only .sol files"),
         ("./Folder.sol", "cannot be read"),
         ("./a\0.sol", "cannot be imported"),
-        ("https://example.org/A.sol", "follows no links"),
+        ("https://example.org/A.sol", "doesn't follow links"),
         ("@openzeppelin/contracts@3.4.0/access/Ownable.sol", "versions 4 and 5"),
-        ("forge-std/Test.sol", "run in Foundry"),
+        ("forge-std/Test.sol", "run tests and scripts in Foundry"),
     ],
 )
 def test_explains_an_import_that_leads_nowhere(tmp_path: Path, path: str, reason: str) -> None:
@@ -106,7 +106,7 @@ def test_knows_the_usual_aliases_of_openzeppelin(tmp_path: Path, alias: str, maj
 @pytest.mark.needs("symbolic links")
 def test_refuses_a_link_to_a_file_of_another_type(tmp_path: Path) -> None:
     (tmp_path / "L.sol").symlink_to(tmp_path / "notes.txt")
-    with pytest.raises(CompileFailed, match=r"only \.sol files can, and this leads to notes\.txt"):
+    with pytest.raises(CompileFailed, match=r"only \.sol files are allowed, but this path points to notes\.txt"):
         collect(tmp_path, 'import "../L.sol";', {"notes.txt": "private"})
 
 

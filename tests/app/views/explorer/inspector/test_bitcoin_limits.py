@@ -123,12 +123,12 @@ def test_a_coinbase_may_take_the_subsidy_and_the_fees(excess, failed):
         ([THIRD, SECOND], "spending", "Transaction 1 spends an output that is not available yet"),
         ([pay(mine().transactions[0])], "spending", "Transaction 1 spends an output that is not available yet"),
         ([SECOND, pay(FIRST, value=1)], "spending", "Transaction 2 spends an output that this block has already spent"),
-        ([pay(FIRST, value=1001)], "spending", "Transaction 1 pays more than it spends"),
+        ([pay(FIRST, value=1001)], "spending", "Transaction 1 pays out more than its inputs are worth"),
         ([SECOND, SECOND], "form", "a transaction twice"),
         (mine(height=5).transactions, "form", "and no other, must be a coinbase"),
         ([SECOND], "scripts", "its 1 input are valid"),
-        ([THIRD], "scripts", "The outputs that its transactions spend are unknown"),
-        ([SECOND, OTHER], "scripts", "1 of 2 inputs. The others spend outputs that are unknown"),
+        ([THIRD], "scripts", "The outputs spent by its transactions are not available"),
+        ([SECOND, OTHER], "scripts", "1 of 2 inputs. The others spend unknown outputs"),
         (build_spending(b"\0"), "scripts", "Input 0 of"),
         ([pay(sequence=1), pay(FIRST, sequence=1)], "lock times", "2 time locks"),
     ],
@@ -282,7 +282,9 @@ def test_rules_are_named_after_the_first_soft_fork_that_they_lack():
 # Reading --------------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize(("size", "words"), [(0, "no data"), (4_000_000, "not a whole"), (4_000_001, "more than")])
+@pytest.mark.parametrize(
+    ("size", "words"), [(0, "no data"), (4_000_000, "not a complete"), (4_000_001, "can't exceed")]
+)
 def test_data_has_at_most_the_size_of_a_block(size, words):
     with pytest.raises(UnreadableData, match=words):
         read_specimen(b"\xaa" * size)
@@ -319,5 +321,5 @@ def test_a_block_file_may_be_as_large_as_one_block(tmp_path):
 
 def test_a_changed_bit_may_leave_nothing_to_read():
     assert flip_bit(read(FIRST), 0, "version").transaction.version == 3
-    with pytest.raises(UnreadableData, match="can't even be read"):
+    with pytest.raises(UnreadableData, match="can't even be parsed"):
         flip_bit(read(FIRST), 4, "inputs")

@@ -81,9 +81,9 @@ def test_a_transaction_is_taken_out_of_the_list_with_its_blobs(kind, others, is_
     ("kind", "changes", "check", "beginning"),
     [
         (3, {}, "form", "It has the fields"),
-        (3, {"to": b""}, "form", "Its type needs a recipient"),
-        (3, {"blob_hashes": []}, "form", "Its type needs a recipient and blob hashes"),
-        (4, {"authorizations": []}, "form", "Its type needs a recipient and authorizations"),
+        (3, {"to": b""}, "form", "This transaction type requires a recipient"),
+        (3, {"blob_hashes": []}, "form", "This transaction type requires a recipient and blob hashes"),
+        (4, {"authorizations": []}, "form", "This transaction type requires a recipient and authorizations"),
         (2, {"to": b"", "gas_limit": 21_000}, "gas limit", "It breaks EIP-2"),
         (2, {"to": b"", "data": bytes(49_153)}, "size", "Valid until EIP-3860"),
         (3, {"data": b"\1", "gas_limit": 21_016}, "gas limit", "Valid until EIP-7623"),
@@ -104,7 +104,7 @@ def test_ethereums_limits_bind_only_its_own_chains(chain_ids, finding):
     for chain_id in chain_ids:
         verdict = Verdict(sign(chain_id=chain_id, gas_limit=2**24 + 1))
         assert verdict.results["gas limit"] == finding
-        assert "with the ID" not in verdict.fields["network"]
+        assert "with ID" not in verdict.fields["network"]
 
 
 def test_lists_eight_blob_hashes_and_who_has_authorised_what():

@@ -67,7 +67,7 @@ def test_the_genesis_block_has_its_published_hash() -> None:
 @pytest.mark.parametrize("height", HASHES)
 def test_real_blocks_have_their_published_hashes(real_block, height: int) -> None:
     result = inspect(real_block(height))
-    assert result.exit_code == ("stripped of the witnesses" in result.stdout)
+    assert result.exit_code == ("missing the witnesses" in result.stdout)
     assert "mainnet" in result.stdout
     assert HASHES[height] in result.stdout
     assert height == 1 or "not checked  scripts" in result.stdout
@@ -129,7 +129,7 @@ def test_refuses_an_empty_or_malformed_list_of_a_type(raw: bytes) -> None:
 
     assert read_checks(replace_list([]))["form"] == "failed"
     for entries in ([b"a"], [[]], [[[]] * 6]):
-        assert "nor an Ethereum transaction" in inspect(replace_list(entries)).output
+        assert "or a signed Ethereum transaction" in inspect(replace_list(entries)).output
 
 
 @pytest.mark.parametrize("encoding", ["ascii", "utf-8-sig", "utf-16"])
@@ -144,8 +144,8 @@ def test_reads_hexadecimal_files_as_people_save_them(tmp_path: Path, encoding: s
         (b"", "no data"),
         (b"abc", "odd number"),
         (b"hello", "not hexadecimal"),
-        (b"\x89PNG" * 99, "not a whole"),
-        (b"\1" * 4_000_001, "no Bitcoin block has more"),
+        (b"\x89PNG" * 99, "not a complete"),
+        (b"\1" * 4_000_001, "a Bitcoin block can't exceed"),
     ],
     ids=["empty", "odd", "text", "picture", "oversized"],
 )
@@ -172,7 +172,7 @@ def test_damaged_data_is_refused_or_gets_a_page(name: str) -> None:
 
 
 def test_contacts_no_server_unasked(esplora) -> None:
-    assert "name a server" in inspect("latest").stderr
+    assert "specify a server" in inspect("latest").stderr
     assert esplora.asked == []
 
 
@@ -193,7 +193,7 @@ def test_a_fetched_block_is_verified_and_cached(esplora) -> None:
     [
         ([], "no such block"),
         ([(429, {})] * 4, "is busy"),
-        ([(429, {"Retry-After": "3600"})], "pause of 3600 seconds"),
+        ([(429, {"Retry-After": "3600"})], "Try again in 3600 seconds"),
         ([(302, {"Location": "/elsewhere"})], "status 302"),
     ],
 )
@@ -224,7 +224,7 @@ def test_a_servers_proof_is_verified(esplora, siblings: list[str], is_accepted: 
         f"block/{GENESIS}/header": genesis.raw[:80].hex().encode(),
     }
     result = inspect(route[3:], "--esplora", esplora.url)
-    assert ("A Merkle proof leads" in result.stdout, "false proof" in result.stdout) == (is_accepted, not is_accepted)
+    assert ("A Merkle proof links" in result.stdout, "invalid proof" in result.stdout) == (is_accepted, not is_accepted)
 
 
 @pytest.mark.parametrize(("lock", "checked"), [(b"\x51", range(1, 100)), (b"\xae" * 201, range(1))])

@@ -50,7 +50,7 @@ async def test_a_large_window_shows_whole_hashes_and_checks(start_still) -> None
         await see(app, block.id.hex())
         await pilot.resize_terminal(80, 24)
         await see(app, "  tries on average.")
-        await see(app, "Judged for mainnet, under the consensus rules at height 0")
+        await see(app, "Checked for mainnet, under the consensus rules at height 0")
 
 
 async def test_a_large_block_opens_from_its_file(start_still, real_block) -> None:

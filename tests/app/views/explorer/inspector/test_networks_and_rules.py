@@ -80,7 +80,7 @@ def test_a_payment_has_the_network_and_addresses_of_its_source():
     assert "bcrt1" in str(flow.get_row(1))
 
 
-@pytest.mark.parametrize(("date", "rules"), [("2013-12-31", "first years"), ("2014-01-01", "today's")])
+@pytest.mark.parametrize(("date", "rules"), [("2013-12-31", "early years"), ("2014-01-01", "today's")])
 def test_a_header_has_the_rules_of_its_date(date, rules):
     verdict = Verdict(write(mine(bits="17010000", date=date))[:160])
     assert rules in verdict.fields["rules"]
