@@ -113,7 +113,7 @@ def iter_path(name: str, what: str, leaf: bytes, path: tuple[Partner, ...], root
     May raise ValueError for a malformed hash.
     """
     found = merkle.hash_leaf(leaf)
-    yield ProofStep(name, True, f"the {what} as a leaf hashes to {_short(found.hex())}")
+    yield ProofStep(name, True, f"as a leaf, the {what} hashes to {_short(found.hex())}")
     for partner in path:
         other = bytes.fromhex(partner.hash)
         left, right = (other, found) if partner.side == "left" else (found, other)
@@ -236,7 +236,7 @@ def _iter_steps(proof: AnchorProof, private_header: Header | None, sender: Addre
 def _iter_headers(proof: AnchorProof, signed: SignedTransaction, headers: list[Header]) -> Iterator[ProofStep]:
     """Yield the steps on the public chain."""
     if not headers:
-        yield ProofStep("inclusion", False, "the proof has no header of the public chain")
+        yield ProofStep("inclusion", False, "the proof has no header from the public chain")
         return
     yield from iter_path(
         name="inclusion", what="transaction", leaf=signed.id, path=proof.path, root=headers[0].transactions_root

@@ -67,7 +67,9 @@ def check_access(parameters: AccessParameters, nodes: int) -> None:
             name = f"access.{upper}"
             raise InvalidScenario(name, missing[0], f"nodes of access.{lower}: {', '.join(map(str, resolved[lower]))}")
     if not resolved["propose"]:
-        raise InvalidScenario("access.propose", "[]", "at least one node, otherwise there would be no blocks")
+        allowed = "at least one node, otherwise there would be no blocks"
+        sentence = "List at least one node, or there will be no blocks."
+        raise InvalidScenario("access.propose", "[]", allowed, sentence=sentence)
     for index, name in enumerate(parameters.send or ()):
         _get_senders(name, f"access.send[{index}]", {"n": ()} | {f"n{node:02d}": () for node in range(nodes)})
 

@@ -322,7 +322,7 @@ def _iter_headers(header: Header, proof: TransactionProof | BalanceProof) -> Ste
 
 
 def _get_trusted(proof: TransactionProof | BalanceProof, block: Hash | None) -> tuple[str, ...]:
-    source = "that the block you named" if block is not None else "that the block of this header"
+    source = "that the block you specified" if block is not None else "that the block with this header"
     trusted = [f"{source} is on the chain the network follows: ask a node you trust, or compare with your own headers"]
     if isinstance(proof, TransactionProof):
         confirmations = len(proof.headers) + 1
@@ -330,7 +330,7 @@ def _get_trusted(proof: TransactionProof | BalanceProof, block: Hash | None) -> 
         trusted.append(f"that {confirmations} {noun} are enough for this amount")
         trusted.append("that the blocks on top obey the rules: only their links are checked here")
     else:
-        trusted.append("that the block was executed correctly: the root of its state is not checked")
+        trusted.append("that the block was executed correctly: its state root is not checked")
     trusted.append(f"that a coin has {proof.decimals or COIN_DECIMALS} decimals on this chain: only units are proven")
     return tuple(trusted)
 

@@ -151,7 +151,9 @@ def read(document: object) -> RunDocument:
         raise InvalidReplay(f"this is not a chainroom run: its format is not '{FORMAT}'")
     version = document.get("format_version")
     if isinstance(version, int) and version > FORMAT_VERSION:
-        raise InvalidReplay(f"this run has format version {version}; this program reads up to {FORMAT_VERSION}")
+        raise InvalidReplay(
+            f"this run has format version {version}, but this release can only read versions up to {FORMAT_VERSION}"
+        )
     try:
         typed = msgspec.convert(document, RunDocument)
     except (msgspec.ValidationError, ValueError, RecursionError) as error:
@@ -160,7 +162,7 @@ def read(document: object) -> RunDocument:
     if typed.format_version < 1:
         raise InvalidReplay(f"this run is damaged: its format version is {typed.format_version}; the first one is 1")
     if not _is_written_so(typed.commands, document["commands"]):
-        raise InvalidReplay("this run is damaged: its commands are not written as chainroom writes them")
+        raise InvalidReplay("this run is damaged: its commands are not in the form that chainroom writes")
     return typed
 
 
@@ -168,7 +170,9 @@ def check_rules_version(version: object) -> None:
     """Raise InvalidReplay if this release does not have a version of the rules."""
     if isinstance(version, int) and not OLDEST_RULES_VERSION <= version <= RULES_VERSION:
         known = f"{OLDEST_RULES_VERSION} to {RULES_VERSION}"
-        raise InvalidReplay(f"recorded with rules version {version}; this program has versions {known}")
+        raise InvalidReplay(
+            f"this run was recorded with rules version {version}, but this release supports only versions {known}"
+        )
 
 
 def _is_written_so(value: object, plain: object) -> bool:

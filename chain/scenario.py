@@ -21,7 +21,7 @@ from chain.consortium import MEMBER_COINS, build_access, build_members, check_ac
 from chain.contracts.evm.forks import get_fork_in_version
 from chain.economy.application_parameters import ApplicationParameters, build_application_signers
 from chain.economy.traffic import People, Sharing, TrafficParameters, build_signers
-from chain.errors import InvalidScenario
+from chain.errors import InvalidInput, InvalidScenario
 from chain.ledger.parameters import LedgerParameters
 from chain.network.parameters import MAX_NODES, NetworkParameters
 from chain.network.placement import build_places, check_place
@@ -30,13 +30,14 @@ from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION, merge_table
 from chain.schema import AlreadyReported, read_toml
 from chain.simulation.anchoring import Anchoring
 from chain.simulation.commands import Command, CutLink, Fault, OpenLink, SetLinkLag
+from chain.simulation.fault_base import get_parameters
 from chain.simulation.faults import check_fault
 from chain.simulation.signer import Signer
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import Actor, WorldSetup
 from chain.toml_reader import TomlReader
 from chain.units import COIN, COIN_DECIMALS, Address, NodeId, Span, TimeUs
-from chain.wording import describe_unknown_node
+from chain.wording import describe_unknown_node, format_value
 from chain.work import KEY_WORK, spend
 
 FAUCET_COINS = 10_000_000
@@ -226,7 +227,8 @@ def _apply_setting(table: dict[str, Any], setting: str, given: dict[str, Any]) -
     for part in path[:-1]:
         table = table.setdefault(part, {})
         if not isinstance(table, dict):
-            raise InvalidScenario("setting", key, f"a key that exists; {part} is not a table")
+            sentence = f"There is no key '{format_value(key)}', because '{format_value(part)}' is not a table."
+            raise InvalidScenario("setting", key, f"a key that exists; {part} is not a table", sentence=sentence)
     table[path[-1]] = _parse_value(value) if isinstance(value, str) else value
 
 
@@ -286,7 +288,9 @@ def _check_tables(reader: TomlReader, scenario: Scenario, rules_version: int) ->
                 _check_fault(event.command, scenario)
     with reader.within():
         if (count := len(scenario.nodes.hash_rates_per_s)) > (nodes := scenario.network.nodes):
-            raise InvalidScenario("nodes.hash_rates_per_s", f"{count} rates", f"at most {nodes}, one per node")
+            sentence = f"The list has {count} rates, but it can have at most {nodes}, one per node."
+            allowed = f"at most {nodes}, one per node"
+            raise InvalidScenario("nodes.hash_rates_per_s", f"{count} rates", allowed, sentence=sentence)
     parameters = None
     with suppress(AlreadyReported):
         parameters = _read_consensus(reader, scenario.consensus, rules_version)
@@ -325,9 +329,24 @@ def _check_node(key: str, node: int, scenario: Scenario) -> None:
 def _check_fault(command: Command, scenario: Scenario) -> None:
     """Check the durations and location of a fault. Raises InvalidInput."""
     if isinstance(command, Fault):
-        check_fault(command)
+        try:
+            check_fault(command)
+        except InvalidInput as error:
+            raise _name_span_key(error, command) from None
         if location := getattr(command, "where", ""):
             check_place(build_places(scenario.network, scenario.seed), location)
+
+
+def _name_span_key(error: InvalidInput, fault: Fault) -> InvalidInput:
+    """Return an error about a span under the key that has it. A fault's own names for spans enter digests."""
+    spans = {field.encode_name: getattr(fault, field.name) for field in get_parameters(type(fault))}
+    spans["for"] = getattr(fault, "duration", None)
+    keys = [key for key, text in spans.items() if text in (error.value, f"-{error.value}")]
+    if error.thing not in ("span", "duration") or not keys:
+        return error
+    named = InvalidInput.gather([mistake._replace(key=keys[0]) for mistake in error.list_mistakes()])
+    named.thing = error.thing
+    return named
 
 
 def get_public_scenario(scenario: Scenario, rules_version: int = RULES_VERSION) -> Scenario:

@@ -50,7 +50,7 @@ def read_toml(text: str) -> dict[str, Any]:
     try:
         return tomllib.loads(text.removeprefix("\ufeff"))
     except RecursionError:
-        raise ValueError("too many lists or tables inside each other") from None
+        raise ValueError("lists or tables are nested too deeply") from None
 
 
 def join_key(key: str, part: object) -> str:

@@ -229,7 +229,7 @@ class TomlReader:
             return read_toml("\n".join(lines))
         except ValueError as error:
             reason, line = _split_error(error)
-            advice = "Each table and key may appear only once, and the tables of a list need [[double brackets]]"
+            advice = "Each table and key can appear only once, and tables in a list need [[double brackets]]"
             self.add(Mistake("", f"This line can't be read ({reason}). {advice}"), line or 1)
             raise AlreadyReported from None
 
@@ -303,4 +303,5 @@ def _explain_syntax(statement: "Statement", requirement: str = "") -> str:
         return 'has curly quotes. Use straight quotes, "like this"'
     if advice := statement.find_advice():
         return f"can't be read. {advice}"
-    return requirement or f"can't be read ({_find_syntax_error(statement.text)})"
+    reason = _find_syntax_error(statement.text)
+    return requirement or f"can't be read ({reason}). If the value is text, put it in quotes"

@@ -71,21 +71,21 @@ class Statement:
         marks = Counter(token.text for token in self.tokens if token.kind == "mark")
         texts = [token.text for token in self.tokens if token.kind == "text"]
         if re.search(r"[^\S \t\n]", _TOKEN.sub("", self.text)):
-            return "It has a special space, as word processors write them. Type its spaces again"
+            return "It contains a special space character, which word processors often insert. Retype the spaces"
         if not self.key:
             return "Write key = value, or a header such as [name] or [[name]]. Begin a comment with #"
         if any(token.kind == "unclosed" for token in self.tokens):
-            return 'Put each text between straight quotes on one line, "like this"'
+            return 'Put text in straight quotes on a single line, "like this"'
         if any(_WRONG_ESCAPE.search(text.replace("\\\\", "")) for text in texts if text[0] == '"'):
             return "Write each backslash twice"
         if marks["["] + marks["{"] != marks["]"] + marks["}"]:
             return "Close each bracket that you open"
         if re.search("text (word )+text", " ".join(token.kind for token in self.tokens)):
-            return 'Inside a text, write each quote as \\"'
+            return 'Inside quoted text, write each quote as \\"'
         if marks["["] and any(first.ends_value and second.begins_value for first, second in pairwise(self.tokens)):
-            return "Put a comma between the entries, and each text in quotes"
+            return "Separate the entries with commas, and put text in quotes"
         if marks["{"]:
-            return 'Write a table on one line, as { key = "text", other = 5 }'
+            return 'Write a table on one line, as in { key = "text", other = 5 }'
         return ""
 
 

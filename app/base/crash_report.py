@@ -18,7 +18,7 @@ def describe_crash(error: BaseException | None) -> str:
 
     if isinstance(cause, BaseException) and (mistake := describe_file_error(cause)):
         return f"The protocol failed: {mistake}\nYour saved runs and your wallet are unchanged."
-    lines = ["chainroom failed; this is a bug. Your saved runs and your wallet are unchanged."]
+    lines = ["chainroom failed because of a bug. Your saved runs and your wallet are unchanged."]
     if isinstance(cause, BaseException):
         lines.append(f"{type(cause).__name__} at:")
         lines += [line.rstrip() for line in traceback.format_tb(cause.__traceback__)[-MAX_FRAMES:]]

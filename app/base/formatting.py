@@ -231,7 +231,9 @@ class OtherUnit(InvalidInput):
 
     def __init__(self, text: str, unit: str) -> None:
         self.unit = unit
-        super().__init__("amount", text, f"in {COIN_SYMBOL}; tokens are sent with the Wallet's Send form")
+        allowed = f"in {COIN_SYMBOL}; tokens are sent with the Wallet's Send form"
+        sentence = f"The amount must be in {COIN_SYMBOL}, not {unit}. To send tokens, use the Wallet's Send form."
+        super().__init__("amount", text, allowed, sentence=sentence)
 
 
 def read_amount(text: str, ledger: LedgerParameters) -> Amount:
@@ -289,14 +291,16 @@ def parse_moment(text: str, now_us: int) -> Moment:
     try:
         return _check(text, now_us + parse_span(typed.removeprefix("in ").removeprefix("+")))
     except InvalidInput:
-        raise InvalidInput("moment", text, MOMENTS) from None
+        sentence = "Enter a time or a block, such as “in 10m”, “02:30:00”, “day 1 08:00” or “block 120”."
+        raise InvalidInput("moment", text, MOMENTS, sentence=sentence) from None
 
 
 def parse_time(text: str, now_us: int) -> TimeUs:
     """Parse a moment that must not be a block. Raises InvalidInput."""
     at_us, _ = parse_moment(text, now_us)
     if at_us is None:
-        raise InvalidInput("moment", text, "a time, such as in 1h or day 1 08:00; not a block")
+        sentence = "Enter a time, such as “in 1h” or “day 1 08:00”, not a block."
+        raise InvalidInput("moment", text, "a time, such as in 1h or day 1 08:00; not a block", sentence=sentence)
     return TimeUs(at_us)
 
 

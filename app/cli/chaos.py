@@ -53,7 +53,7 @@ def check_chaos(count: int, seed: int | None, as_json: bool, argument: str = "")
         for hint in report["hints"]:
             note(hint)
     if failures:
-        stopped = f" The other {count - runs} were not made." if runs < count else ""
+        stopped = f" The remaining {plural(count - runs, 'run was', 'runs were')} skipped." if runs < count else ""
         raise click.ClickException(f"{len(failures)} of {plural(runs, 'run')} failed with seed {seed}.{stopped}")
     if not as_json:
         promise = f" {PROMISES[report['protocols'][0]['promise']]}" if protocol else ""
@@ -73,7 +73,7 @@ def _print_rows(rows: list[dict[str, Any]]) -> None:
         halted.update(row["halted"])
     print_table(table)
     for reason, runs in halted.items():
-        print_text(f"No progress was required of {plural(runs, 'run')}: {reason}.")
+        print_text(f"Progress was not required in {plural(runs, 'run')}: {reason}.")
 
 
 def _print_failure(failure: dict[str, Any], argument: str) -> None:
@@ -85,8 +85,10 @@ def _print_failure(failure: dict[str, Any], argument: str) -> None:
         print_text(sentence)
     if failure["moment"] is None:
         return
-    cause = "after this:" if failure["story"] else "without any disturbance before."
-    print_text(f"That was at {failure['seconds']:.1f} s, among {plural(failure['nodes'], 'node')}, {cause}")
+    cause = "after this:" if failure["story"] else "with no earlier disturbance."
+    print_text(
+        f"This happened at {failure['seconds']:.1f} s in a network of {plural(failure['nodes'], 'node')}, {cause}"
+    )
     for command, sentence in zip(failure["commands"], failure["story"], strict=True):
         print_text(f"{command['seconds']:8.2f} s  {sentence}")
     option = ("--protocol", argument) if is_protocol_path(argument) else ()

@@ -24,7 +24,7 @@ EXAMPLE = (
 
 
 @cli.command("check", epilog=EXAMPLE)
-@click.option("--quick", is_flag=True, help="Run fewer and shorter checks: less than a minute.")
+@click.option("--quick", is_flag=True, help="Run fewer, shorter checks, in less than a minute.")
 @click.option("--only", multiple=True, metavar="NAME", help="Only checks whose name contains NAME. May be repeated.")
 @click.option(
     "--chaos",
@@ -73,7 +73,7 @@ def check_theory(
     if outside:
         raise click.ClickException(f"{outside} of {len(rows)} checks are outside their tolerance.")
     if not as_json:
-        print_text(f"All {len(rows)} checks have passed.")
+        print_text(f"All {len(rows)} checks passed.")
 
 
 def write_starter(target: Path) -> None:

@@ -23,7 +23,7 @@ def _check_transaction(_context: click.Context, _parameter: click.Parameter, tex
     if text == "last":
         return None
     if not re.fullmatch("(0x)?[0-9a-f]{64}", text.lower()):
-        raise click.BadParameter('use "last", or a transaction\'s hash: 0x and 64 hexadecimal digits')
+        raise click.BadParameter('Use "last" or a transaction hash (0x followed by 64 hexadecimal digits)')
     return "0x" + text[-64:]
 
 
@@ -37,10 +37,10 @@ def _post(port: int, body: bytes) -> bytes:
             connection.request("POST", "/", body, {"Content-Type": "application/json"})
             return connection.getresponse().read()
     except ConnectionRefusedError:
-        advice = f"Start one with '{name_command('dev')}' in another terminal, or name its port with --port."
+        advice = f"Start one with '{name_command('dev')}' in another terminal, or specify its port with --port."
         raise click.ClickException(f"No node is running on port {port}. {advice}") from None
     except (OSError, HTTPException):
-        raise click.ClickException(f"The program on port {port} does not answer like a node.") from None
+        raise click.ClickException(f"The program on port {port} does not respond like a node.") from None
 
 
 def fetch_call(port: int, key: str | None) -> "CapturedCall":
@@ -52,7 +52,7 @@ def fetch_call(port: int, key: str | None) -> "CapturedCall":
 
     request = {"jsonrpc": "2.0", "id": 1, "method": "chainroom_debug", "params": [key]}
     body = _post(port, msgspec.json.encode(request))
-    foreign = f"The program on port {port} is not chainroom's development chain, or it is another version of it."
+    foreign = f"The program on port {port} is not chainroom's development chain, or is a different version."
     try:
         response = msgspec.json.decode(body, type=dict[str, msgspec.Raw])
         if "result" in response:

@@ -36,8 +36,8 @@ UNSUPPORTED: Final = {
         "--state --load-state --dump-state -s --state-interval --preserve-historical-states"
     ),
     "raise the limit with --gas-limit": "--disable-block-gas-limit",
-    "give a recovery phrase with --mnemonic": "--mnemonic-random --mnemonic-seed-unsafe",
-    "pages on localhost and browser extensions are allowed, and no others": "--allow-origin --no-cors",
+    "supply a recovery phrase with --mnemonic": "--mnemonic-random --mnemonic-seed-unsafe",
+    "only pages on localhost and browser extensions are allowed": "--allow-origin --no-cors",
     "the chain follows Ethereum's rules": "--optimism --celo -n --network",
 }
 """Anvil's flags that people are likely to miss, by what to tell them. Click refuses all others by name, too."""
@@ -89,7 +89,7 @@ class DevFlags:
         fixed |= {"code_size_limit", "disable_code_size_limit"}
         if refused := given & fixed:
             flag = min(refused).replace("_", "-")
-            raise click.UsageError(f"--{flag} needs a new chain; a saved one keeps its own")
+            raise click.UsageError(f"--{flag} only applies to a new chain. A saved chain keeps its own settings")
 
     def build_startup(self) -> "Startup":
         """Return how the node begins. Raises InvalidInput for a wrong phrase or path."""
@@ -322,7 +322,7 @@ def dev(
         if (flags.no_mining or flags.block_time) and not service.is_by_hand:
             raise click.UsageError("--no-mining and --block-time need a scenario whose blocks are mined on request")
         if not all(ip_address(address).is_loopback for address in hosts):
-            note("Other machines can reach this chain. They need no token to change it or to sign with its accounts.")
+            note("Other machines can reach this chain. They can change it and sign with its accounts without a token.")
         own_names = _list_names(hosts)
         api = build_api(host, access, {*LOOPBACK, *own_names, *map(str.lower, names)}, is_dev=True, service=service)
         server = Server(api, is_dev=True)
@@ -343,6 +343,6 @@ def _print_farewell(service: "Service", flags: DevFlags, problem: str) -> None:
     if (flags.accounts, flags.mnemonic, flags.derivation_path) != (None, None, None):
         command += ", with the same flags for the accounts"
     if problem:
-        raise click.ClickException(f"{problem} Its journal is kept. To continue it, run: {command}")
+        raise click.ClickException(f"{problem} Its journal has been kept. To continue it, run: {command}")
     if service.is_loud:
         print_text(f"The run is saved. To continue it, run: {command}")

@@ -48,7 +48,7 @@ def _describe_system_error(error: OSError) -> str | None:
     if isinstance(error, ConnectionError):
         return "The connection to another program was lost."
     if isinstance(error, TimeoutError):
-        return "Another program did not answer in time."
+        return "Another program did not respond in time."
     return None
 
 
@@ -57,5 +57,5 @@ def _describe_import_error(error: ImportError) -> str | None:
     if package in ("app", "chain"):
         return None
     if package and isinstance(error, ModuleNotFoundError):
-        return f"The package {package} is missing. Install chainroom again."
-    return "A package can't be loaded: memory is short, or the installation is damaged. --debug shows which."
+        return f"The package {package} is missing. Reinstall chainroom."
+    return "A package can't be loaded. Either memory is low or the installation is damaged. Use --debug for details."

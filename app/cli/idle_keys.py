@@ -141,7 +141,7 @@ def _find_unread(context: click.Context) -> Reasons:
     options = context.params
     reasons = Reasons()
     if context.parent is None or context.command.name in _ENDLESS:
-        reasons["until"] = "here, since this run goes on until you stop it"
+        reasons["until"] = "here, since this run continues until you stop it"
     elif context.command.name != "check" and not options.get("save"):
         reasons |= dict.fromkeys(("view.speed", "view.layout"), "outside the interface")
     for option, key in _REPLACED_BY.items():
@@ -156,7 +156,7 @@ def _find_replaced(keys: Iterable[str], asked: Scenario, run: Scenario) -> Reaso
     after = to_table(run)
     changed = [key for key in keys if _get_value(before, key) != _get_value(after, key)]
     single = [key for key in changed if not isinstance(_get_value(before, key), dict | list | tuple)]
-    return dict.fromkeys(single, "here, since this command gives it another value")
+    return dict.fromkeys(single, "here, since this command overrides it")
 
 
 def _get_value(table: Any, key: str) -> Any:

@@ -72,7 +72,7 @@ def _find(data: str, spent: tuple[str, ...], server: Esplora | None, network: Ne
         return replace(example, network=network) if isinstance(example, RealBlock) else example
     if not is_file(data) and is_query(data):
         if server is None:
-            raise UnreadableData(f"To look this up, name a server, such as: --esplora {SUGGESTED_SERVER}")
+            raise UnreadableData(f"To look this up, specify a server, as in: --esplora {SUGGESTED_SERVER}")
         return server.find(data)
     earlier = [read_specimen(read_given(source), network=network) for source in spent]
     try:

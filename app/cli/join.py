@@ -87,5 +87,5 @@ def _join(url: str, body: dict[str, str]) -> str:
         raise click.ClickException(f"{url}: This is not a chainroom class. Check the address.") from None
     except (OSError, ValueError) as error:
         raise click.ClickException(
-            f"{url}: The class does not answer ({getattr(error, 'reason', error)}). Check the address."
+            f"{url}: The class is not responding ({getattr(error, 'reason', error)}). Check the address."
         ) from None

@@ -116,7 +116,7 @@ def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | No
         open_interface(write_line(start, start.now_us))
         return
     if seed is not None and not student:
-        raise click.UsageError("--seed is for a single lesson")
+        raise click.UsageError("--seed can only be used with a single lesson")
     saves = open_saves()
     remember_set(chosen, student)
     attempts = read_attempts(saves)
@@ -140,7 +140,7 @@ def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | No
     type=click.IntRange(1, 1000),
     help="Seeds to test it on.",
 )
-@click.option("--outcomes", "lists_outcomes", is_flag=True, help="Print what each value on a figure leads to.")
+@click.option("--outcomes", "lists_outcomes", is_flag=True, help="Print the outcome of each value on a figure.")
 def check_lesson(file: str, seeds: int, lists_outcomes: bool) -> None:
     """Test the lesson in FILE, or the one with this name. Exit with 1 if it is faulty.
 
@@ -216,7 +216,7 @@ def assign_lesson(
     from app.course.sets import build_set
 
     if students is None and target is not None:
-        raise click.UsageError("--csv writes the class list with the links: add --class FILE")
+        raise click.UsageError("--csv writes the class list with the links, so it needs --class FILE")
     chosen = build_set(names)
     known = read_list(students, encoding) if students else None
     if known:
@@ -256,12 +256,12 @@ def write_scorm(
     code = choose_code(chosen, code, is_resit)
     address = site or get_site()
     if not address:
-        raise click.UsageError("the package shows the browser version: name its address with --site URL")
+        raise click.UsageError("The package shows the browser version. Specify its address with --site URL")
     package = build_package(address, chosen, code)
     _write_list(target or Path(package.file_name), package.content, force)
     remember_code(chosen, code)
     if not address.strip().lower().startswith("https:"):
-        note("A platform with HTTPS cannot show this address. For students, publish the site with HTTPS.")
+        note("A platform that uses HTTPS cannot show this address. For students, publish the site over HTTPS.")
     note("The score is reported by the student's browser, and is not verified.")
 
 
@@ -348,7 +348,7 @@ def grade_homework(
     from app.course.sets import build_set
 
     if students is None and (marks or column or points):
-        raise click.UsageError("--marks, --column and --points need the class list: add --class FILE")
+        raise click.UsageError("--marks, --column and --points need the class list. Add --class FILE")
     if shows_choices and STANDARD_STREAM in (str(target), str(marks)):
         raise click.UsageError("--misconceptions prints a table, so --csv and --marks need files")
     chosen = build_set([name.strip() for name in assigned.split(",")]) if assigned else None
@@ -369,7 +369,7 @@ def grade_homework(
     marks = marks or target.with_name(f"{students.stem}-marks{students.suffix or '.csv'}")
     marked = mark_list(known, report, column, points)
     if not marked.notes:
-        note(f"No student of the list has a mark, so {marks} was not written.")
+        note(f"No student on the list has a mark, so {marks} was not written.")
     elif marks.exists() and not force:
         note(f"{marks} already exists and was not changed. To write the marks, use --marks FILE or --force.")
     else:

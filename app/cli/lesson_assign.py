@@ -26,7 +26,7 @@ from chain.errors import InvalidInput
 def ask_for_name(code: str) -> str:
     """Return who is doing the homework of a whole class. Whoever did it last is suggested. Raises ChainroomError."""
     if not sys.stdin.isatty():
-        raise click.UsageError('this homework needs your full name or your ID: add --student "NAME"')
+        raise click.UsageError('This homework needs your full name or your ID. Add --student "NAME"')
     students = (read_student(attempt.student) for attempt in read_attempts(open_saves()))
     latest = next((student.name for student in students if student.personal_code == parse_code(code)), None)
     while True:
@@ -45,7 +45,7 @@ def read_list(path: Path, encoding: str) -> ClassList:
 def confirm_namesakes(known: ClassList) -> None:
     """Ask before namesakes are told apart by their order alone. A script is only warned."""
     if doubt := describe_namesakes(known.members):
-        note(f"{doubt}. Add a column “ID” or their email addresses, or else never change their order.")
+        note(f"{doubt}. Add an “ID” column or their email addresses. Otherwise, never change their order.")
         if sys.stdin.isatty() and sys.stderr.isatty():
             click.confirm("Number them in the order of the list?", abort=True, err=True)
 
@@ -53,10 +53,12 @@ def confirm_namesakes(known: ClassList) -> None:
 def choose_code(chosen: LessonSet, typed: str, is_resit: bool) -> str:
     """Return the code that the options ask for. Raises ChainroomError."""
     if typed and is_resit:
-        raise click.UsageError("--resit makes a new code, so leave out --code")
+        raise click.UsageError("--resit creates a new code, so leave out --code")
     code = parse_code(typed).partition("-")[0]
     if code == NO_CODE:
-        raise InvalidInput("code", typed, "another word, since this one stands for links without a code")
+        sentence = f"The code '{NO_CODE}' is reserved for links without a code. Choose another one."
+        allowed = "another word, since this one stands for links without a code"
+        raise InvalidInput("code", typed, allowed, sentence=sentence)
     return make_code() if is_resit else code or find_code(recall_codes(), chosen) or make_code()
 
 
@@ -74,7 +76,7 @@ def remember_code(chosen: LessonSet, code: str) -> None:
     try:
         keep_code(chosen, code)
     except StorageError as error:
-        note(f"The code was not kept. {error.describe()}")
+        note(f"The code could not be saved. {error.describe()}")
         note(f"Add --code {code} to repeat this assignment, and to grade it.")
 
 
@@ -115,13 +117,15 @@ class Handout:
         else:
             print_table([[key.upper() for key in keys], *([row[key] for key in keys] for row in rows)], wraps=False)
         if not self.address:
-            note("For links that need nothing installed, name the address of the browser version with --site.")
+            note(
+                "For links that work without installing anything, give the address of the browser version with --site."
+            )
         elif re.match(r"https?://(localhost|127\.|\[::1\])", self.address):
             note("These links work only on this computer. For students, use an address that their devices can reach.")
         if not self._site and name_program() != "chainroom":
-            note(f"Where the shell doesn't find chainroom, type its path instead. On this computer: {name_program()}")
+            note(f"If the shell can't find chainroom, type its path instead. On this computer: {name_program()}")
         if known is None:
             note("This is for the whole class: each student enters a name or ID. For personal links, add --class FILE.")
         for text in (*known.notes, plural(len(rows), "student")) if known else ():
             note(text)
-        note(f"The code of this assignment is {self.code}. For new numbers, add --resit.")
+        note(f"The code for this assignment is {self.code}. For new numbers, add --resit.")

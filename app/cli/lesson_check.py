@@ -22,14 +22,16 @@ from app.course.solving import FaultyLesson, MetSetback, SetbackId, Survey, Tria
 from app.views.lab.batches import iter_results
 from chain.rules_version import RULES_VERSION
 
-REWORDED: Final = "The words that figure_has or caption look for may have changed. Use tagged, which doesn't read them."
+REWORDED: Final = (
+    "The words that figure_has or caption look for may have changed. Use tagged, which doesn't depend on wording."
+)
 
 
 def check(lesson: Lesson, seed_count: int, *, lists_outcomes: bool) -> None:
     """Print what a lesson's solutions and claims lead to. Raises ClickException if it is faulty."""
     version = choose_rules(lesson)
     if lesson.rules is None and version < RULES_VERSION:
-        note(f"It is written like a lesson of an earlier release, so it follows rules version {version}.")
+        note(f"This lesson is written for an earlier release, so it follows rules version {version}.")
     with show_preparing() as report:
         own = Examination(lesson, lesson.seed, report)
     seeds = list_seeds(lesson, seed_count)
@@ -57,11 +59,13 @@ def check(lesson: Lesson, seed_count: int, *, lists_outcomes: bool) -> None:
     for weakness in _list_weaknesses(len(problems), sum(not reads_wording(claim.holds) for claim in empty)):
         if get_edition(version).is_checked_strictly:
             raise click.ClickException(f"{lesson.name}: {weakness}.")
-        note(f"Under the present rules it would be faulty: {weakness}.")
+        note(f"Under the current rules it would be faulty: {weakness}.")
     if not verdicts:
-        note("It has no claims to test, so its texts are unchecked.")
+        note("The lesson has no claims to test, so its text was not checked.")
     played = f"the solution passed and {plural(len(trial.setbacks) + 1, 'other attempt')} failed"
-    print_text(f"{lesson.name} is valid as far as tried: on {plural(len(seeds) - len(problems), 'seed')}, {played}.")
+    print_text(
+        f"{lesson.name} is valid as far as it was tested: on {plural(len(seeds) - len(problems), 'seed')}, {played}."
+    )
 
 
 def _play(

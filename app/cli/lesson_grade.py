@@ -90,7 +90,7 @@ def _iter_advice(report: ClassReport) -> Iterator[str]:
     if problem := next((problem for problem in report.problems if problem.code), None):
         yield f"To mark that sitting instead, add --code {problem.code}"
     if any(grade.may_go_on for grade in report.grades):
-        yield "To judge it anyway, grade it with a larger --budget, such as 100"
+        yield "To grade it anyway, use a larger --budget, such as 100"
 
 
 def _grade_all(submissions: Sequence[Submission], budgets: int) -> list[HomeworkGrade]:
@@ -113,9 +113,11 @@ def _ask_to_go_on(names: Sequence[str]) -> bool:
     if not (sys.stdin.isatty() and sys.stderr.isatty()):
         return False
     for name in names:
-        note(f"{name} needs far more computing than its events explain.")
+        note(f"{name} needs far more computation than its events account for.")
     try:
-        return click.confirm("Go on without a limit? Ctrl+C then stops, and keeps the other marks.", err=True)
+        return click.confirm(
+            "Continue without a limit? You can press Ctrl+C to stop and keep the other marks.", err=True
+        )
     except click.Abort:
         return False
 

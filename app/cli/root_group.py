@@ -88,4 +88,4 @@ def _describe(error: Exception, root: click.Command, arguments: Sequence[str] = 
         return explain_refusal(error, read_line(root, arguments)), 1
     if failure := describe_file_error(error) or describe_outside_failure(error):
         return failure, 1
-    return f"This is a bug ({type(error).__name__}). Repeat the command with --debug to see where.", 1
+    return f"This is a bug ({type(error).__name__}). Repeat the command with --debug to see where it occurred.", 1

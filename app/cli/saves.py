@@ -208,7 +208,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     save_killed(found)
     with suppress(MissingFile):
         find_journal(found.directory)
-        note("Another chainroom is running. What it has not saved yet is not exported: end it first for that.")
+        note("Another chainroom is running. Its unsaved changes are not exported. To include them, quit it first.")
     read_run(found, name)  # says what is wrong with the save
     record = find_saved_class(found, name, is_wanted=True)
     if record is None:
@@ -216,7 +216,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     secret = password.read(is_new=True)
     target, count = export_class(found, name, target, record, keys=_open_keys(), password=secret, overwrite=force)
     keys = plural(count, "key")
-    note(f"The file holds the whole class {record.title} with its answers, and {keys} encrypted with your password.")
+    note(f"The file contains the whole class {record.title} with its answers, and {keys} encrypted with your password.")
     return target
 
 
@@ -260,7 +260,7 @@ def import_save(source: Path, name: str | None, network: "Side | None", password
         again = ("saves", "import", str(source), "--name", name, "--force", "--network", "file")
         note(
             f"Both copies of the class {imported.record.title} have changed. Their students and answers are merged, "
-            "but the coins and payments remain this computer's. To continue with those of the file instead, run: "
+            "but the coins and payments remain this computer's. To use the ones in the file instead, run: "
             f"{name_with_saves(found, *again)}"
         )
     which = (name,) if imported is None else ("--resume", imported.record.id)
@@ -283,7 +283,7 @@ def delete_save(name: str, yes: bool) -> None:
     found = open_saves()
     entry = found.get_entry(name)
     if not yes and not sys.stdin.isatty():
-        raise click.UsageError("Without a terminal, deleting needs --yes")
+        raise click.UsageError("There is no terminal to ask for confirmation. Add --yes to delete the save")
     if class_left := describe_class_left(found, entry.name):
         note(class_left)
     if not yes:

@@ -96,7 +96,7 @@ def _begin_class(room: "Classroom", url: str) -> None:
     invite(url, room.codes.compute())
     print_text("To stop the server, press Ctrl+C. The class will be saved.")
     if room.controls.is_ended:
-        print_text("This class has ended. On your page, you can continue it, delete it, or begin a new one.")
+        print_text("This class has ended. On your page, you can continue it, delete it, or start a new one.")
     elif people := len(room.host.world.tables.owners):
         print_text(f"The class continues with {plural(people, 'person', 'people')}. For a new one, use --class --new.")
     if not sys.stdout.isatty():
@@ -110,7 +110,7 @@ def _begin_class(room: "Classroom", url: str) -> None:
 def _announce_class(room: "Classroom", url: str) -> None:
     """Print how to join the class that the teacher's page has begun. The page must get its token in any case."""
     with suppress(OSError, StorageError):
-        print_text("A new class has begun.")
+        print_text("A new class has started.")
         _begin_class(room, url)
 
 
@@ -145,7 +145,7 @@ def _print_farewell(request: "ServeRequest", room: "Classroom", problem: str) ->
     else:
         command = name_serve(room.host.saves, *room.options, *protocol)
     if problem:
-        raise click.ClickException(f"{problem} Its journal is kept. To continue it, run: {command}")
+        raise click.ClickException(f"{problem} Its journal has been kept. To continue it, run: {command}")
     subject = "class" if request.is_class else "run"
     print_text(f"The {subject} is saved. To continue it, run: {command}")
 

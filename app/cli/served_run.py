@@ -43,7 +43,7 @@ from chain.scenario import Scenario
 from chain.simulation.commands import TakeNode
 
 Progress = Callable[[int], None]
-_KILLED = "The run of a program that did not end properly"
+_KILLED = "The run from a program that did not exit properly"
 
 
 class ServeRequest(NamedTuple):
@@ -62,7 +62,7 @@ class ServeRequest(NamedTuple):
         if (self.is_new or self.class_id) and not self.is_class:
             raise click.UsageError(f"{'--new' if self.is_new else '--resume'} needs --class")
         if self.class_id and (self.is_new or self.source):
-            raise click.UsageError("--resume names the class, so leave out --new, the scenario and the save")
+            raise click.UsageError("--resume already selects the class, so leave out --new, the scenario and the save")
 
     def read_run(self) -> Scenario | SaveDocument | None:
         """Return the requested scenario or save; None for the last run."""
@@ -94,7 +94,7 @@ def open_served(
         return _open_requested(request, saves, on_progress, to_dev_chain)
     except ClassIsOpen as error:
         other = name_serve(saves, "--class", "--new")
-        raise ClassIsOpen(f"{error} Stop that first, or begin another class with: {other}") from None
+        raise ClassIsOpen(f"{error} Stop that first, or start another class with: {other}") from None
 
 
 def _open_requested(
@@ -137,11 +137,11 @@ def _find_dev_chain(saves: Saves) -> SaveDocument | None:
         try:
             document = read_run(saves, entry.name)
         except StorageError as error:
-            note(f"{error}. It is skipped.")
+            note(f"{error}. It was skipped.")
             continue
         if _is_dev_chain(document):
             if entry.name != LAST:
-                note(f"Another run has been open since, so the development chain continues from “{entry.name}”.")
+                note(f"Another run has been opened since then, so the development chain continues from “{entry.name}”.")
             return document
     note("No development chain is saved, so the last run continues.")
     return None
@@ -210,8 +210,8 @@ def _enter_class(request: ServeRequest, saves: Saves, session: Session, on_progr
         return seat_class(session, record)
     present = continue_class(saves, record, later, on_progress)
     note(
-        f"The class {record.title} {describe_later(present)}. To take it back to this save, choose “Let others join” "
-        f"in the menu, after: {name_command('play', request.source or LAST)}"
+        f"The class {record.title} {describe_later(present)}. To take it back to this save, open the save and "
+        f"choose “Let others join” in the menu: {name_command('play', request.source or LAST)}"
     )
     present.is_playing |= not request.is_class
     return present
@@ -222,7 +222,7 @@ def _detach_class(saves: Saves, session: Session, record: ClassRecord) -> Sessio
     if any(isinstance(entry.command, TakeNode) for entry in session.simulation.log):
         raise click.UsageError(
             f"This save contains the students of the class {record.title}. Leave out --new to continue that class, "
-            f"or begin a new one without the save: {name_serve(saves, '--class', '--new')}"
+            f"or start a new one without the save: {name_serve(saves, '--class', '--new')}"
         )
     session.tag = replace(session.tag.copy(), class_id="", class_us=None, save=NO_LINK)
     return session
@@ -233,7 +233,7 @@ def _report_latest_class(saves: Saves, session: Session) -> None:
     latest = next((record for record in read_records(saves) if record.has_begun), None)
     if latest is not None and latest.id != session.tag.class_id:
         command = name_serve(saves, "--class", "--resume", latest.id)
-        note(f"The class that was open last is not continued. It stays saved. To continue it, run: {command}")
+        note(f"The most recent class was not resumed, but it is still saved. To continue it, run: {command}")
 
 
 def _report_killed(request: ServeRequest, saves: Saves, document: SaveDocument) -> None:
@@ -243,10 +243,10 @@ def _report_killed(request: ServeRequest, saves: Saves, document: SaveDocument) 
     if request.is_class and (class_words or not holds_work(document)):
         return
     if not (class_words or holds_work(document)):
-        note(f"{_KILLED} is not continued. Nothing was done in it.")
+        note(f"{_KILLED} was not resumed, because nothing had been done in it.")
     elif name := _keep(saves, document, _KILLED):
         words = class_words or (["--dev", name] if _is_dev_chain(document) else [name])
-        note(f"{_KILLED} is not continued. It is saved as “{name}”. To continue it, run: {name_serve(saves, *words)}")
+        note(f"{_KILLED} was not resumed. It is saved as “{name}”. To continue it, run: {name_serve(saves, *words)}")
 
 
 def _keep(saves: Saves, document: SaveDocument, what: str) -> str:
@@ -254,5 +254,5 @@ def _keep(saves: Saves, document: SaveDocument, what: str) -> str:
     try:
         return find_save(saves, document)
     except StorageError as error:
-        note(f"{what} is not continued, and could not be saved under its own name: {error}")
+        note(f"{what} was not resumed, and could not be saved under its own name: {error}")
         return ""

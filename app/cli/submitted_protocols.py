@@ -29,7 +29,7 @@ def check_folder(folder: Path, count: int, seed: int, as_json: bool) -> None:
     names = [name for name in names if not any(part.startswith((".", "__")) for part in name.parts)]
     if not names:
         raise InvalidInput("folder", str(folder), "one with files whose names end in .py")
-    note(f"Running the code of {plural(len(names), 'file')}, with your rights.")
+    note(f"Running the code in {plural(len(names), 'file')} with your permissions.")
     rows: list[dict[str, Any]] = []
     with ThreadPoolExecutor(os.cpu_count()) as pool, show_progress("checking", len(names)) as advance:
         for row in pool.map(lambda name: {"file": name.as_posix()} | _check_file(folder / name, count, seed), names):

@@ -34,7 +34,7 @@ def read_request(trace: bool, since: str | None, as_json: bool) -> tuple[bool, i
     """Return whether a trace is wanted, and from when. Raises UsageError, InvalidInput."""
     is_wanted = trace or since is not None
     if is_wanted and as_json:
-        raise click.UsageError("A trace is text. Leave out --json", click.get_current_context())
+        raise click.UsageError("A trace is only available as text. Leave out --json", click.get_current_context())
     return is_wanted, None if since is None else parse_span(since)
 
 
@@ -66,13 +66,13 @@ def print_trace(run: Simulation, since_us: int | None) -> None:
         _print_explanation(explanation)
         return
     if (since_us or 0) > run.now_us:
-        raise click.ClickException(f"The run ends at {format_seconds(run.now_us)}, before the time of --since.")
+        raise click.ClickException(f"The run ends at {format_seconds(run.now_us)}, before the time given with --since.")
     until_us = find_end_us(run)
     trace = compute_first_steps(run, since_us or 0, until_us, MAX_STEPS)
-    for line in list(iter_lines(trace)) or ["No handler is called in this time."]:
+    for line in list(iter_lines(trace)) or ["No handler was called during this period."]:
         print_text(line)
     if trace.until_us < until_us:
-        note(f"These are the first {len(trace.steps)} steps. For the next, add --since {trace.until_us + 1}us.")
+        note(f"These are the first {len(trace.steps)} steps. To see more, add --since {trace.until_us + 1}us.")
 
 
 def _print_explanation(explanation: Explanation) -> None:

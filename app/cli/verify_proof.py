@@ -33,7 +33,9 @@ def verify_proof(file: Path, block: str | None, as_json: bool) -> None:
     document = _read(file)
     if document["kind"] == ANCHOR_KIND:
         if trusted_block is not None:
-            sentence = "This option is only for proofs of transactions and balances. An anchor names its own blocks."
+            sentence = (
+                "This option is only for proofs of transactions and balances. An anchor specifies its own blocks."
+            )
             raise InvalidInput(
                 "--block",
                 block,
@@ -41,7 +43,7 @@ def verify_proof(file: Path, block: str | None, as_json: bool) -> None:
                 sentence=sentence,
             )
         verdict = verify_anchor(document)
-        proven = "The private block was written down on the public chain."
+        proven = "The private block was recorded on the public chain."
     else:
         verdict = verify(document, trusted_block)
         proven = describe_proven(document)
@@ -86,4 +88,4 @@ def _read(file: Path) -> dict[str, Any]:
         document = json.loads(read_text(file, LIMIT_BYTES))
         if isinstance(document, dict) and document.get("kind") in KINDS:
             return document
-    raise DamagedFile("is not a proof. The interface exports proofs of transactions and balances", file)
+    raise DamagedFile("is not a proof. You can export proofs of transactions and balances from the interface", file)

@@ -19,34 +19,33 @@ from chain.wording import state_requirement
 
 ADVICE: Final[Mapping[str, str]] = MappingProxyType(
     {
-        "access/kind": f"begin a private network ({name_key('run.new')})",
+        "access/kind": f"start a private network ({name_key('run.new')})",
         "command/byzantine": "choose a node that proposes blocks or votes",
         "command/hash-rate": "choose a miner",
         "command/link": "choose two nodes with a line between them",
         "command/online": f"choose another node, or press {name_key('go.network')}, then enter, to see what it can do",
         "command/propose": "wait for the next block",
         "command/proposer": "choose a node that proposes blocks",
-        "command/stake": f"begin a network with proof of stake ({name_key('run.new')})",
-        "command/traffic": "begin a network in which people pay each other, such as classroom",
+        "command/stake": f"start a network with proof of stake ({name_key('run.new')})",
+        "command/traffic": "start a network in which people pay each other, such as classroom",
         "faucet/busy": "wait until some of its payments are in blocks",
-        "access/send": f"press {name_keys('go.access', 'access.own')}, to allow your accounts to send; it takes effect "
-        "with one of the next blocks. Then send again",
+        "access/send": f"press {name_keys('go.access', 'access.own')}, to allow your accounts to send. This takes "
+        "effect in one of the next blocks. Then send again",
         "ledger/balance": "send less (max allows for the fee), or press "
         f"{name_keys('go.wallet', 'wallet.faucet')}, for coins from the faucet (in a field, esc first)",
-        "ledger/locked": "wait until that time: the account is locked before it",
-        "ledger/nonce": "send it again: the wallet then uses the next nonce",
-        "ledger/fee-cap": "choose a higher fee: fast",
+        "ledger/locked": "wait until then, when the account unlocks",
+        "ledger/nonce": "send it again, and the wallet will use the next nonce",
+        "ledger/fee-cap": "choose a higher fee, such as fast",
         "ledger/memo": "write a shorter memo",
         "ledger/signature": "check that the account is yours and that the wallet belongs to this run",
-        "ledger/chain-id": "create it again in this run: it was signed for another one",
+        "ledger/chain-id": "create it again in this run, as it was signed for another one",
         "ledger/policy": f"collect the missing signatures: press {name_entry('Partially signed payment')}",
-        "ledger/recipient": "check the address of the recipient",
+        "ledger/recipient": "check the recipient's address",
         "mempool/full": "choose a higher fee, or wait until blocks have cleared the mempool",
-        "mempool/known": "wait: the node already has it",
+        "mempool/known": "wait, as the node already has it",
         "mempool/replacement": f"wait for the pending one, or select it in the wallet's history and press "
         f"{name_key('wallet.speed-up')} to offer a higher fee",
-        "node/online": f"start the node again on the network screen ({name_key('go.network')}), "
-        "or send from another one",
+        "node/online": f"restart the node on the network screen ({name_key('go.network')}), or send from another one",
     }
 )
 

@@ -72,7 +72,7 @@ def decode_address(text: str) -> Address:
         if not (is_address(clean) and ("…" in clean or "..." in clean)):
             raise
         # It is never completed, since a look-alike has the same ends. Programs go by the fault that it has as a text.
-        sentence = "This address is shortened, and others may have the same ends. Copy the whole address."
+        sentence = "This address is shortened, so it could match other addresses. Copy the whole address."
         shortened = InvalidAddress(
             "shortened address", f"{len(clean)} characters", "the whole address", sentence=sentence
         )

@@ -54,7 +54,12 @@ class WrongSignature(InvalidInput):
     def __init__(self, message: SignedMessage) -> None:
         self.address = message.address
         shown = b64encode(message.signature).decode()
-        super().__init__("signature", shown, f"one that {encode_address(message.address)} made of this text")
+        signer = encode_address(message.address)
+        sentence = (
+            f"The signature does not match: {signer} did not sign this exact text."
+            " Either the text was changed, or someone else signed it."
+        )
+        super().__init__("signature", shown, f"one that {signer} made of this text", sentence=sentence)
 
     def __str__(self) -> str:
         return (

@@ -61,6 +61,11 @@ NO_PASSPHRASE: Final = Secret("")
 _LONGEST_WORD: Final = 24  # longer than any listed word, so the rest does not affect suggestions
 
 
+def name_language(language: str) -> str:
+    """Return the name of a word list for a sentence: ``English``, ``Chinese Simplified``."""
+    return language.replace("_", " ").title()
+
+
 class UnknownWord(InvalidMnemonic):
     """A word that is not in the list, with its position and similar words."""
 
@@ -71,7 +76,7 @@ class UnknownWord(InvalidMnemonic):
         self.nearest = nearest
         allowed = f"words of the {language} list" + (f", such as {', '.join(nearest)}" if nearest else "")
         offer = f" Did you mean {join_choices(nearest)}?" if nearest else ""
-        sentence = f"Word {position}, '{format_value(self.word)}', is not in the {language} list.{offer}"
+        sentence = f"Word {position}, '{format_value(self.word)}', is not in the {name_language(language)} list.{offer}"
         super().__init__(f"word {position}", self.word, allowed, sentence=sentence)
 
 
@@ -82,7 +87,11 @@ class WrongWordCount(InvalidMnemonic):
         self.count = count
         kind = _KINDS_BY_COUNT.get(count, "")
         hint = f"; {count} words are usual for {kind}, which uses another format" if kind else ""
-        super().__init__("number of words", count, ", ".join(map(str, WORD_COUNTS)) + hint)
+        counts = [*map(str, WORD_COUNTS)]
+        sentence = f"A recovery phrase has {join_choices(counts)} words, but this one has {count}."
+        if kind:
+            sentence += f" That length is usual for {kind}, which uses a different format."
+        super().__init__("number of words", count, ", ".join(counts) + hint, sentence=sentence)
 
 
 class WrongChecksum(InvalidMnemonic):
@@ -91,7 +100,13 @@ class WrongChecksum(InvalidMnemonic):
     def __init__(self, language: str, is_electrum: bool = False) -> None:
         self.language = language
         self.is_electrum = is_electrum
-        super().__init__("checksum", "wrong", "the words that were written down, in their order")
+        sentence = (
+            "This is an Electrum phrase, which uses a different format and can't be used here."
+            if is_electrum
+            else f"Every word is in the {name_language(language)} list, but the checksum does not match."
+            " One word is wrong, or two are swapped."
+        )
+        super().__init__("checksum", "wrong", "the words that were written down, in their order", sentence=sentence)
 
     def __str__(self) -> str:
         if self.is_electrum:
@@ -226,7 +241,7 @@ def to_seed(phrase: Phrase, passphrase: Secret[str] = NO_PASSPHRASE) -> Secret[b
     try:
         salt = unicodedata.normalize("NFKD", "mnemonic" + passphrase.reveal()).encode()
     except UnicodeEncodeError:
-        sentence = "The passphrase may contain only valid Unicode characters."
+        sentence = "The passphrase can contain only valid Unicode characters."
         raise InvalidInput("passphrase", "…", "Unicode characters", sentence=sentence) from None
     return Secret(hashlib.pbkdf2_hmac("sha512", phrase.text.reveal().encode(), salt, PBKDF2_ROUNDS, SEED_BYTES))
 

@@ -61,7 +61,7 @@ def parse_link(text: str, coin_decimals: int = COIN_DECIMALS) -> PaymentLink:
         name, _, value = part.partition("=")
         name = name.lower()  # QR codes in upper case are smaller, and names in BIP-321 are case-insensitive
         if name in parts:
-            sentence = f"The payment link has the part '{format_value(name)}' twice. Remove one."
+            sentence = f"The payment link contains '{format_value(name)}' twice. Remove one of them."
             raise InvalidInput("payment link", name, "each part once", sentence=sentence)
         if name.startswith("req-"):
             sentence = (

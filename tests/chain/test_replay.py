@@ -218,10 +218,10 @@ def test_a_copy_of_a_replay_keeps_the_remaining_commands(document: Document, sim
     ("change", "message"),
     [
         ({"format": "other"}, "not a chainroom run: its format is not 'chainroom-run'"),
-        ({"format_version": 5}, "format version 5; this program reads up to 4"),
+        ({"format_version": 5}, "format version 5, but this release can only read versions up to 4"),
         ({"format_version": -1}, "damaged: its format version is -1"),
-        ({"rules_version": 1}, f"recorded with rules version 1; this program has versions 2 to {RULES_VERSION}"),
-        ({"rules_version": 99}, f"recorded with rules version 99; this program has versions 2 to {RULES_VERSION}"),
+        ({"rules_version": 1}, f"rules version 1, but this release supports only versions 2 to {RULES_VERSION}"),
+        ({"rules_version": 99}, f"rules version 99, but this release supports only versions 2 to {RULES_VERSION}"),
         ({"rules_version": 99, "scenario": {"name": "x", "weather": "fair"}}, "recorded with rules version 99"),
         ({"rules_version": 99, "commands": [{"command": "make-tea"}]}, "recorded with rules version 99"),
         ({"rules_version": 99, "more": 1}, "recorded with rules version 99"),
@@ -268,7 +268,7 @@ def test_rejects_a_non_canonical_spelling_of_bytes(document: Document) -> None:
     command = other["commands"][1]["command"]
     assert command["address"].endswith("M=")
     command["address"] = command["address"][:-2] + "N="
-    with pytest.raises(InvalidReplay, match="not written as chainroom writes them"):
+    with pytest.raises(InvalidReplay, match="not in the form that chainroom writes"):
         verify(other)
 
 

@@ -188,7 +188,7 @@ def test_a_setting_needs_a_key_and_a_value(setting: str) -> None:
 
 
 def test_rejects_a_setting_nested_under_a_plain_value() -> None:
-    assert "nodes is not a table" in explain("network.nodes.more=5")
+    assert "'nodes' is not a table" in explain("network.nodes.more=5")
 
 
 # What is refused ---------------------------------------------------------------------------------------------------

@@ -4,7 +4,8 @@ import pickle
 
 import pytest
 
-from chain.errors import InvalidInput, describe_error
+from chain.errors import InvalidInput, InvalidScenario, describe_error
+from chain.scenario import load_scenario
 from chain.wording import SPANS
 
 MANY = ", ".join(f"name{number}" for number in range(50))
@@ -43,3 +44,18 @@ def test_a_long_list_with_an_alternative_offers_only_the_closest_names():
     names = ", ".join(["classroom", *(f"other-{number}" for number in range(30))])
     message = describe_error(InvalidInput("scenario", "clasroom", f"{names}, or a moment"))
     assert message == "The scenario can't be 'clasroom'. Did you mean 'classroom'? You can also use a moment."
+
+
+@pytest.mark.parametrize(
+    ("command", "line", "message"),
+    [
+        ("partition", "for = 30", 'event[0].for needs a unit, such as "30s" or "30m".'),
+        ("partition", 'for = "soon"', "event[0].for can't be 'soon'."),
+        ("partition", 'for = "0s"', "event[0].for can't be '0s'."),
+        ("lag", "by = 3", 'event[0].by needs a unit, such as "3s" or "3m".'),
+    ],
+)
+def test_reports_the_span_of_an_event_under_its_key_and_line(command: str, line: str, message: str) -> None:
+    with pytest.raises(InvalidScenario) as caught:
+        load_scenario(f'[[event]]\nat = "1m"\ncommand = "{command}"\n{line}\n', "week")
+    assert f"line 4: {message}" in describe_error(caught.value)

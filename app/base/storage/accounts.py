@@ -81,7 +81,7 @@ def add_account(
     known = next((account for account in accounts if account.address == address), None)
     check_label_is_free(label, [account for account in accounts if account is not known])
     if known is not None and not (known.is_watch_only and (key or policy)):
-        raise ExistingFile(f"{known.address_text}: is already account {known.number} ({known.label})")
+        raise ExistingFile(f"{known.address_text} is already account {known.number} ({known.label}).")
     document: dict[str, Any] = {
         "label": label,
         "address": encode_address(address),
@@ -113,7 +113,12 @@ def pick_account(accounts: list[WalletAccount], name: str | int) -> WalletAccoun
     else:
         matches = match_accounts(accounts, name)
     if not matches:
-        raise InvalidInput("account", name, ", ".join(f"{account.number} ({account.label})" for account in accounts))
+        names = [f"{account.number} ({account.label})" for account in accounts]
+        # With several accounts, the usual wording offers the closest one.
+        sentence = (
+            f"There is no account '{format_value(name)}'. The only account is {names[0]}." if len(names) == 1 else ""
+        )
+        raise InvalidInput("account", name, ", ".join(names), sentence=sentence)
     return matches[0]
 
 

@@ -91,9 +91,9 @@ class ArchiveEntry:
     @contextmanager
     def _open(self, size_bytes: int) -> Iterator[IO[bytes]]:
         if self._member.flag_bits & _ENCRYPTED_FLAG:
-            raise RefusedArchive("the zip file has a password")
+            raise RefusedArchive("the zip file is password-protected")
         if self._member.compress_type not in (ZIP_STORED, ZIP_DEFLATED):  # Python unpacks the others without a limit
-            raise RefusedArchive("the zip file has an unusual compression")
+            raise RefusedArchive("the zip file uses an unusual compression method")
         self._allowance.spend(size_bytes)
         try:
             with self._archive.open(self._member) as source:

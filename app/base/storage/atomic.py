@@ -29,16 +29,16 @@ STANDARD_STREAM = "-"
 BROKEN_LINK = "is a link to a file that is missing"
 _TEMPORARY = ".tmp"
 _HELPER_BYTES = 230  # of the 255 that a name may have, which leaves room for a mark and a suffix
-_ELSEWHERE = "choose another location, or set CHAINROOM_HOME to a directory that you can write to"
+_ELSEWHERE = "Choose another location, or set CHAINROOM_HOME to a folder that you can write to"
 _ADVICE = {
-    errno.ENOSPC: "free some disk space and try again",
-    errno.EDQUOT: "free some of your disk quota and try again",
+    errno.ENOSPC: "Free some disk space and try again",
+    errno.EDQUOT: "Free some of your disk quota and try again",
     errno.EACCES: _ELSEWHERE,
     errno.EPERM: _ELSEWHERE,
     errno.EROFS: _ELSEWHERE,
 }
 """What the user can do about an error, by errno."""
-_NOT_WRITTEN = "cannot be written: %s; nothing was changed"
+_NOT_WRITTEN = "cannot be written: %s. Nothing was changed"
 _WAITS_S = (0.01, 0.1, 0.3, 1.0) if os.name == "nt" else ()
 _OPEN_FLAGS = getattr(os, "O_BINARY", 0) | getattr(os, "O_CLOEXEC", 0)
 
@@ -52,7 +52,7 @@ def explain_errors(path: Path, failure: str, *, is_writing: bool = False) -> Ite
         if is_writing and error.errno == errno.ENOENT and not os.path.exists(path.parent):
             raise StorageError(f"cannot be written because the folder '{path.parent}' doesn't exist", path) from None
         advice = _ADVICE.get(error.errno or 0) if is_writing else None
-        raise StorageError(failure % error.strerror + (f"; {advice}" if advice else ""), path) from None
+        raise StorageError(failure % error.strerror + (f". {advice}" if advice else ""), path) from None
 
 
 def make_directory(path: Path) -> None:

@@ -52,12 +52,15 @@ class Unlocked:
         """
         if account.path is None:
             kind = "only watched" if account.is_watch_only else "shared: it has keys of several accounts"
-            raise InvalidInput("account", account.label, f"an account with a key; this one is {kind}")
+            noun = "watch-only" if account.is_watch_only else "a shared account"
+            sentence = f"“{account.label}” is {noun}, so it has no private key. Choose another account."
+            allowed = f"an account with a key; this one is {kind}"
+            raise InvalidInput("account", account.label, allowed, sentence=sentence)
         key = self.derive(account.path)
         if (key.public_key or None) != account.public_key or key.address != account.address:
             raise DamagedFile(
-                f"account {account.number}: the wallet file shows {account.address_text}, but the phrase leads to "
-                f"{encode_address(key.address)}; the file has been tampered with"
+                f"The wallet file has been tampered with. It shows {account.address_text} for account "
+                f"{account.number}, but the recovery phrase produces {encode_address(key.address)}."
             )
         return key
 
@@ -67,7 +70,7 @@ class Unlocked:
 
     def _get_seed(self) -> Secret[bytes]:
         if self.is_locked or self._seed is None:
-            raise WalletLocked("the wallet is locked; unlock it with its password")
+            raise WalletLocked("The wallet is locked. Unlock it with its password.")
         return self._seed
 
     def __enter__(self) -> Self:

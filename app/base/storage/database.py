@@ -103,7 +103,8 @@ def read_entries(
 
 def describe_damage(reason: object, what: str) -> str:
     """Return a message with the reason, what is unreadable, and a remedy."""
-    return f"{reason}. So {what} cannot be read. You can restore the file from a copy. The damaged file is kept."
+    remedy = "You can restore the file from a copy. The damaged file has been kept."
+    return f"{reason}. As a result, {what} cannot be read. {remedy}"
 
 
 def open_tables(tables: Tables) -> TinyDB:
@@ -158,8 +159,8 @@ def change_database(
             return
         if len(after) > LIMIT_BYTES:
             raise StorageError(
-                f"this {kind.name} is too large: {len(after):,} bytes, and chainroom reads at most "
-                f"{LIMIT_BYTES:,}; nothing was changed; try again with less in it, such as a shorter run",
+                f"This {kind.name} is too large ({len(after):,} bytes; the limit is {LIMIT_BYTES:,}). "
+                "Nothing was changed. Try again with less data, such as a shorter run",
                 path,
             )
         keep_as = get_free_name(path, "damaged") if is_damaged else backup_of(path)
@@ -186,12 +187,12 @@ def lock_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
     from filelock import FileLock, Timeout  # imported here because it takes 80 ms and readers don't need it
 
     lock = FileLock(str(get_lock_path(path)), timeout=timeout_s, mode=0o600, thread_local=False)
-    with explain_errors(path, "cannot be locked: %s; nothing was changed"):
+    with explain_errors(path, "cannot be locked: %s. Nothing was changed"):
         try:
             lock.acquire()
         except Timeout:
             raise StorageBusy(
-                f"is in use by another chainroom for more than {timeout_s:g} seconds; close it and try again", path
+                f"is still in use by another chainroom after {timeout_s:g} seconds. Close that one and try again", path
             ) from None
     try:
         yield
@@ -226,7 +227,7 @@ def delete_database(path: Path, on_notice: Notice = log_notice) -> None:
             if os.path.lexists(file):
                 remove_file(file)
     if is_link and os.path.exists(target):
-        on_notice(f"{path.name} was a link. The file that it led to is kept: {target}")
+        on_notice(f"{path.name} was a link. The file it pointed to has been kept: {target}")
 
 
 def set_aside(path: Path, mark: str = "damaged") -> Path:
@@ -283,8 +284,8 @@ def _load(path: Path, kind: FileKind, on_notice: Notice) -> tuple[Tables, bool]:
     except (MissingFile, DamagedFile):
         if not problem:
             return {}, False
-        raise DamagedFile(f"{problem}; there is no good backup; the file was left as it is") from None
-    on_notice(f"{problem or f'{path} is missing'}; using the backup {backup.name}, which is one change older")
+        raise DamagedFile(f"{problem}. There is no usable backup, so the file was left as it is") from None
+    on_notice(f"{problem or f'{path} is missing'}. Using the backup {backup.name}, which lacks the latest change")
     return tables, True
 
 
@@ -310,18 +311,18 @@ def parse_tables(data: bytes, kind: FileKind, where: str) -> Tables:
     name = header.get("kind")
     version = header.get("format")
     if name != kind.name:
-        raise DamagedFile(f"is a {str(name)[:40]!r} file of chainroom, not a {kind.name}", where)
+        raise DamagedFile(f"is a chainroom {str(name)[:40]!r} file, not a {kind.name}", where)
     if type(version) is not int or version < 1:
         raise DamagedFile(f"has the format {str(version)[:40]!r}, not a positive number", where)
     if version > kind.format:
         raise NewerFile(
-            f"has format {version}, this chainroom reads up to {kind.format}; "
-            f"a newer chainroom wrote it, please update; the file was left as it is",
+            f"was written by a newer chainroom (format {version}; this one reads up to {kind.format}). "
+            "Update chainroom to open it. The file was left as it is",
             where,
         )
     _check_tables(tables, where)
     if kind.is_checked and header.get("checksum") != _compute_checksum(tables):
-        raise DamagedFile("has a wrong checksum; the file was changed or damaged", where)
+        raise DamagedFile("has the wrong checksum, so it has been changed or damaged", where)
     return tables  # type: ignore[no-any-return]
 
 
@@ -333,7 +334,7 @@ def write_tables(tables: Tables, kind: FileKind) -> bytes:
     try:
         text = json.dumps({HEADER_TABLE: {"1": header}, **tables}, separators=(",", ":"), allow_nan=False)
     except RecursionError:
-        raise StorageError(f"this {kind.name} is nested too deeply to be written") from None
+        raise StorageError(f"This {kind.name} is nested too deeply to be written.") from None
     return text.encode() + b"\n"
 
 
@@ -345,7 +346,7 @@ def _compute_checksum(tables: Tables) -> str:
 def _check_tables(tables: dict[str, Any], where: str) -> None:
     for name, table in tables.items():
         if not isinstance(table, dict):
-            raise DamagedFile(f"has something other than a table as {name[:40]!r}", where)
+            raise DamagedFile(f"has an entry {name[:40]!r} that is not a table", where)
         for key, document in table.items():
             if not (key.isascii() and key.isdecimal() and len(key) <= 9 and isinstance(document, dict)):
                 raise DamagedFile(f"has a broken document {key[:40]!r} in the table {name[:40]!r}", where)

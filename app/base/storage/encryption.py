@@ -61,7 +61,7 @@ def open_box(vault: Mapping[str, Any], password: Secret[str], where: Path) -> tu
     try:
         content = json.loads(SecretBox(_compute_key(password, salt, cost)).decrypt(box))
     except CryptoError:
-        raise WrongPassword("this is not the password of the wallet", where) from None
+        raise WrongPassword("That is not the password for this wallet.", where) from None
     return Secret(content["phrase"]), Secret(content["passphrase"])
 
 
@@ -73,13 +73,15 @@ def check_vault(vault: Mapping[str, Any], where: Path) -> tuple[bytes, bytes, Co
         passes = vault["passes"]
         memory_bytes = vault["memory_bytes"]
     except (KeyError, TypeError, ValueError):
-        raise DamagedFile("its encrypted recovery phrase is damaged", where) from None
+        raise DamagedFile("The wallet's encrypted recovery phrase is damaged", where) from None
     is_known = vault.get("kdf") == "argon2id" and len(salt) == argon2id.SALTBYTES and len(box) > SecretBox.NONCE_SIZE
     if not (is_known and type(passes) is type(memory_bytes) is int):
-        raise DamagedFile("its recovery phrase is encrypted in an unsupported way", where)
+        raise DamagedFile("The wallet's recovery phrase is encrypted in an unsupported way", where)
     is_possible = passes >= CHEAPEST.passes and memory_bytes >= CHEAPEST.memory_bytes
     if not is_possible or passes * memory_bytes > _LIMIT:
-        raise DamagedFile(f"opening it takes {passes} passes of {memory_bytes:,} bytes, which is not allowed", where)
+        raise DamagedFile(
+            f"Opening the wallet would take {passes} passes over {memory_bytes:,} bytes, which is not allowed", where
+        )
     return salt, box, Cost(passes, memory_bytes)
 
 
@@ -90,5 +92,6 @@ def _compute_key(password: Secret[str], salt: bytes, cost: Cost) -> bytes:
         )
     except OutOfMemory:
         raise StorageError(
-            f"not enough memory to check the password: {cost.memory_bytes >> 20} MB are needed; close other programs"
+            f"There is not enough memory to check the password ({cost.memory_bytes >> 20} MB is needed). "
+            "Close other programs and try again."
         ) from None

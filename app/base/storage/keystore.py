@@ -256,7 +256,7 @@ class Keystore:
             self._read()  # refuses a wallet that has taken its place
         new = self.at(self.path.resolve().with_name(f".{self.path.name}.{os.urandom(4).hex()}"))
         yield new
-        self._on_notice(f"the previous wallet was kept as {replace_file(new.path, self.path, 'replaced')}")
+        self._on_notice(f"The previous wallet was kept as {replace_file(new.path, self.path, 'replaced')}")
 
     def _read(self) -> TinyDB:
         self._check_present()
@@ -303,7 +303,7 @@ class Keystore:
 
     def _check_absent(self) -> None:
         if self.exists():
-            raise ExistingFile("a wallet already exists; it was not overwritten", self.path)
+            raise ExistingFile("A wallet already exists. It was not overwritten.", self.path)
 
 
 def _read_copy(source: Path) -> tuple[Tables, list[WalletAccount]]:

@@ -111,7 +111,7 @@ def parse_table(data: bytes, name: str, encoding: str = "") -> ListTable:
             f"{name} has a cell of more than {csv.field_size_limit():,} characters. Remove that column"
         ) from None
     if any(len(row.cells) > MAX_COLUMNS for row in rows):
-        raise StorageError(f"{name} has more than {MAX_COLUMNS:,} columns. Remove those that you don't need")
+        raise StorageError(f"{name} has more than {MAX_COLUMNS:,} columns. Remove the ones you don't need")
     return ListTable(text, encoding, delimiter, rows, notes)
 
 

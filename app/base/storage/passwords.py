@@ -38,7 +38,7 @@ def _find_weakness(password: Secret[str]) -> str:
     for length in _CHECKED:
         if zxcvbn(text[:length], user_inputs=_EXPECTED)["guesses"] >= FEWEST_GUESSES:
             return ""
-    return "is among the first that attackers try. Use several uncommon words."
+    return "is one of the first that attackers would try. Use several uncommon words."
 
 
 class PasswordMark:

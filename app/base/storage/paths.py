@@ -50,8 +50,8 @@ def get_saves(option: Path | None = None) -> Path:
     path = expand_home(chosen).absolute() if chosen else get_home() / "saves"
     for ancestor in (path, *path.parents):
         if ancestor.is_file():
-            advice = "saved runs need a folder (--saves, CHAINROOM_SAVES or CHAINROOM_HOME)"
-            raise StorageError(f"is a file; {advice}", ancestor)
+            advice = "Choose one with --saves, CHAINROOM_SAVES or CHAINROOM_HOME"
+            raise StorageError(f"is a file, but saved runs need a folder. {advice}", ancestor)
     return path
 
 

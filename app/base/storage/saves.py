@@ -387,7 +387,9 @@ class Saves:
                     database.drop_table(table)
                 database.storage.write((database.storage.read() or {}) | other_tables)
         if was_protected and is_replaced:
-            self.on_notice(f"The write-protected save {name} has been replaced. Its backup has the previous version.")
+            self.on_notice(
+                f"The write-protected save {name} has been replaced. Its backup contains the previous version."
+            )
         return path
 
     def rename(self, name: str, new_name: str) -> None:
@@ -475,7 +477,7 @@ class Saves:
 
     def _delete(self, found: _SaveFile) -> None:
         if found.is_shipped:
-            raise StorageError("this run is part of chainroom and cannot be deleted", found.path)
+            raise StorageError("This run is part of chainroom and cannot be deleted.", found.path)
         delete_database(found.path, self.on_notice)
 
     def _get_path(self, name: str) -> Path:
@@ -542,7 +544,7 @@ def _move_with_backup(path: Path, target: Path) -> None:
 
 def _check_is_no_record(path: Path) -> None:
     if is_record_file(path):
-        sentence = f"The name '{format_value(path.stem)}' belongs to the record of a class. Choose another name."
+        sentence = f"The name '{format_value(path.stem)}' is used for a class's record. Choose another name."
         raise InvalidInput(
             "name of a save", path.stem, "any name that is not that of a class's record", sentence=sentence
         )

@@ -98,7 +98,7 @@ class Settings:
         try:
             stored = get_document(read_database(self._path, SETTINGS_FILE, self._on_notice), _TABLE) or {}
         except StorageError as error:
-            self._on_notice(f"{error}; using the default settings")
+            self._on_notice(f"{str(error).rstrip('.')}. Using the default settings.")
             return {}
         values: dict[str, Value] = {}
         for name, value in stored.items():

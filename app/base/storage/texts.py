@@ -40,8 +40,8 @@ def decode_text(data: bytes, name: str = "this text") -> str:
     except UnicodeDecodeError as error:
         known = encoding.removesuffix("-sig").upper() if encoding else "UTF-8 or UTF-16"
         raise StorageError(
-            f"is not text in {known}: byte {error.start + 1} is 0x{data[error.start]:02x}, as in Windows-1252 "
-            "or another older encoding; save it as UTF-8",
+            f"is not {known} text (byte {error.start + 1} is 0x{data[error.start]:02x}). It may use an older "
+            "encoding, such as Windows-1252. Save it as UTF-8",
             name,
         ) from None
     return text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
@@ -81,7 +81,7 @@ def read_line(limit_bytes: int) -> str:
     if b"\0" in line and len(line) % 2:  # a line feed has a second byte in little-endian UTF-16
         line += sys.stdin.buffer.read(1)
     if len(line) > limit_bytes:
-        raise StorageError(f"the line on standard input is longer than the {limit_bytes:,} bytes allowed")
+        raise StorageError(f"The line on standard input is longer than the {limit_bytes:,} bytes allowed.")
     return decode_text(line, "standard input")
 
 

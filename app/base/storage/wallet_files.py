@@ -83,7 +83,8 @@ def find_wallet(entries: Sequence[WalletSummary], name: str) -> WalletSummary:
     """Return the first wallet that a typed name matches. Raises InvalidInput listing the existing ones."""
     if matches := match_wallets(entries, name):
         return matches[0]
-    raise InvalidInput("wallet", name, ", ".join(entry.name for entry in entries) or "none: there is no wallet yet")
+    allowed = ", ".join(entry.name for entry in entries) or "none: there is no wallet yet"
+    raise InvalidInput("wallet", name, allowed, sentence="" if entries else "There is no wallet yet.")
 
 
 def get_free_path(keystore: Keystore) -> Path:

@@ -23,6 +23,7 @@ from chain.lab.experiments import Point, is_within, measure_double_spend
 from chain.lab.mining_strategies import STRATEGIES, build_strategy
 from chain.theory.double_spend import compute_double_spend
 from chain.units import MINUTE, TimeUs, parse_span
+from chain.wording import format_value, join_choices
 
 SHARE = "attacker's share of the hash rate"
 POINTS = 50
@@ -285,7 +286,12 @@ def run_attack(
         return
     attacks = {attack.name: attack for attack in NETWORK_ATTACKS}
     if name not in attacks:
-        raise InvalidInput("attack", name, f"one of {', '.join(attacks)}; attacks on contracts have scenarios")
+        sentence = (
+            f"There is no network attack '{format_value(name)}'. Choose {join_choices([*attacks])}. "
+            "Attacks on contracts have their own scenarios."
+        )
+        allowed = f"one of {', '.join(attacks)}; attacks on contracts have scenarios"
+        raise InvalidInput("attack", name, allowed, sentence=sentence)
     attack = attacks[name]
     simulation = build(read_scenario(scenario, settings), seed)
     simulation.run_until(TimeUs(MINUTE))
@@ -294,7 +300,7 @@ def run_attack(
         sentence = f"This scenario can't be used: {refusal}"
         raise InvalidInput("scenario", scenario, f"another one ({refusal})", sentence=sentence)
     if defended and not as_json and attack.build(simulation.world, True) == attack.build(simulation.world, False):
-        print_text("There is no defence to add in this scenario, so the attack runs as it does without one.")
+        print_text("There is no defence to add in this scenario, so the attack runs without one.")
     elif defended and not as_json:
         print_text(f"Defence: {attack.describe_defence(simulation.world)}.")
     attack.start(simulation, simulation, defended)

@@ -232,13 +232,13 @@ def sweep_settings(
     try:
         rows, computed = fill_table(table, columns, trials, dask)
     except WorkInterrupted as error:
-        raise WorkInterrupted(f"{error} The same command continues the sweep in {table}.") from None
+        raise WorkInterrupted(f"{error} Run the same command again to continue the sweep in {table}.") from None
     verdict_notes = describe_sweep_notes(computed, len(rows), has_events=any(run.event for run in combinations))
     for sentence in (*map(to_sentence, list_failures(rows)), *verdict_notes):
         print_text(sentence)
     print_text(f"{plural(len(rows), 'row')} in {table}")
     if unmeasured := describe_unmeasured(rows):
-        note(f"{unmeasured} To measure them, name a new file with --csv.")
+        note(f"{unmeasured} To measure them, specify a new file with --csv.")
         columns = [column for column in columns if column not in VERDICT_COLUMNS]
     for refusal in list_refusals(computed, varied):
         note(refusal)
@@ -276,7 +276,7 @@ def fill_table(
             earlier = get_free_name(path, "earlier")
         write_table(path, columns, rows.values(), earlier)
         if earlier is not None:
-            print_text(f"{path} had results of another scenario or release, which are now in {earlier.name}.")
+            print_text(f"{path} contained results from another scenario or release. They are now in {earlier.name}.")
         _note_other_rows(path, [row for name, row in rows.items() if name not in keys], list(key), keys)
         missing = [trial for name, trial in keys.items() if name not in rows]
         results = _repeat_events([trial for name, trial in keys.items() if name in rows])
@@ -300,7 +300,7 @@ def _note_other_rows(path: Path, others: list[Row], columns: list[str], keys: It
     differing = [column for column in columns if any(row[column] not in asked[column] for row in others)]
     note(
         f"{path} also contains {plural(len(others), 'row')} with other values of {' or '.join(differing)}. "
-        "Such rows stay at the end of the file, and are left out of this sweep's summary and plot."
+        "These rows stay at the end of the file, and are left out of this sweep's summary and plot."
     )
 
 

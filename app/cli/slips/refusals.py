@@ -4,6 +4,7 @@ import os
 import re
 from contextlib import suppress
 
+from app.base.formatting import to_sentence
 from app.base.storage.errors import ExistingFile, ExistingSave, MissingFile, StorageError, UnknownName
 from app.cli.base import HELP
 from app.cli.scenario_options import SHORT_FOR
@@ -16,8 +17,11 @@ from chain.errors import (
     ExplainedMistake,
     InvalidInput,
     InvalidMnemonic,
+    InvalidReplay,
     InvalidScenario,
     Mistake,
+    ReplayDiverged,
+    RuleBroken,
     describe_error,
 )
 from chain.wording import end_sentence
@@ -29,6 +33,12 @@ def explain_refusal(error: ChainroomError, line: TypedLine) -> str:
         return _explain_name(error, line)
     if isinstance(error, ExistingSave) or (isinstance(error, ExistingFile) and error.is_about_file):
         return _explain_existing(error, line)
+    if isinstance(error, RuleBroken):
+        return f"{to_sentence(error.message).removesuffix('.')} (rule: {error.rule})."
+    if isinstance(error, ReplayDiverged):
+        return f"The replay {error}"
+    if isinstance(error, InvalidReplay) or (isinstance(error, MissingFile) and not error.where):
+        return to_sentence(str(error))
     if isinstance(error, StorageError):
         return _explain_file(error, line)
     mistakes = error.list_mistakes()
@@ -65,7 +75,7 @@ def _explain_file(error: StorageError, line: TypedLine) -> str:
     path = os.path.abspath(error.where) if error.where else None
     given = next((given for given in line.values if given.typed and os.path.abspath(given.typed) == path), None)
     if given is None:
-        return str(error)
+        return end_sentence(str(error)) if error.is_about_file else str(error)
     text = end_sentence(f"{given.option}: {error}" if given.option else str(error))
     if not isinstance(error, MissingFile):
         return text

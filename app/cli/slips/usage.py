@@ -106,13 +106,13 @@ def _explain_unknown_option(name: str, context: click.Context, line: TypedLine) 
     if owner := _find_owner(name, context):
         return f"{name} belongs before the command, as in: {owner.command_path} {_write_option(name, owner)} …"
     if any(name.lstrip("-").upper() in argument.split("|") for argument in _list_arguments(context)):
-        return f"{fact}: give the value alone. Example: {_write_example(context)}"
+        return f"{fact}. Enter the value on its own. Example: {_write_example(context)}"
     if near:
         example = _write_option(near[0], context)
         return f"{fact}. {offer(near)}" + (f" Example: {example}" if example != near[0] else "")
     if isinstance(context.command, click.Group):
-        return f"{fact} here. The options of a command come after its name"
-    return f"{fact}. This command has {', '.join(names)}"
+        return f"{fact} here. Put a command's options after its name"
+    return f"{fact}. The options are {', '.join(names)}"
 
 
 def _find_owner(name: str, context: click.Context) -> click.Context | None:
@@ -152,12 +152,12 @@ def _explain_surplus(line: TypedLine) -> str:
     context = line.context
     word = line.rest[0]
     if word.startswith(_DASHES):
-        return "An option begins with two hyphens, not with the dash that word processors make of them"
+        return "An option begins with two hyphens. A word processor may have turned them into a dash"
     position = len(line.words) - 1 - line.words[::-1].index(word)
     flag, option = (_find_option(context, line.words[max(0, position - back)]) for back in (1, 2))
     meant = _guess_option(word, context)
     if meant is not None and all(given.parameter is not meant for given in line.values):
-        return f"{word!r} needs the name of its option. Try {name_parameter(meant)} {shlex.quote(word)}"
+        return f"{word!r} needs an option name before it. Try {name_parameter(meant)} {shlex.quote(word)}"
     if flag is not None and flag.is_flag:
         return f"There are too many arguments, and {_explain_count(flag, context, line, '')}"
     if option is not None and not option.is_flag:

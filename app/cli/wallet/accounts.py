@@ -112,7 +112,10 @@ def _delete_wallet(keystore: Keystore, name: str, *, is_confirmed: bool) -> None
         note(unrestored)
     if not is_confirmed:
         allowed = f"--yes, once the recovery phrase of “{name_wallet(entries, entry)}” is on paper; nothing was deleted"
-        sentence = f"To confirm, add {allowed}."
+        sentence = (
+            f"Nothing was deleted. Make sure that you have the recovery phrase of “{name_wallet(entries, entry)}” "
+            "on paper, then add --yes to confirm."
+        )
         raise InvalidInput("confirmation", "none", allowed, sentence=sentence)
     erase_wallet(keystore, entry)
     print_text(f"deleted {entry.name}")
@@ -201,7 +204,9 @@ def sign_text(message: str, account: str | None, password: PasswordSource) -> No
     keystore = open_keystore()
     chosen = find_account(keystore, account)
     if chosen.is_ethereum:
-        raise InvalidInput("account", chosen.label, "one with an Ed25519 key; Ethereum accounts sign in another format")
+        sentence = "Ethereum accounts sign in a different format. Choose an account with an Ed25519 key."
+        allowed = "one with an Ed25519 key; Ethereum accounts sign in another format"
+        raise InvalidInput("account", chosen.label, allowed, sentence=sentence)
     secret = password.read()
     text = message if message != "-" else read_text(message, MESSAGE_LIMIT).removesuffix("\n")
     if len(text) > MESSAGE_LIMIT:
@@ -239,7 +244,7 @@ def _export(target: Path | None) -> None:
     """Write all labels to the new file TARGET, or to standard output."""
     text = export_labels(wallets := open_wallets())
     if wallets.problem:
-        note(f"The labels of accounts are missing. {wallets.problem}")
+        note(f"The account labels are missing. {wallets.problem}")
     if target is None:
         click.echo(text, nl=False)
         return

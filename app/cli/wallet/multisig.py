@@ -164,7 +164,8 @@ def _sign(file: Path, target: Path, save: str | None, password: PasswordSource) 
     wallets = open_wallets(must_exist=True)
     if not wallets.get_missing_signers(proposal):
         own = len(wallets.get_signers(proposal.policy))
-        raise InvalidInput("keys", own, "at least one whose signature is still missing")
+        sentence = "This wallet has none of the keys that still need to sign this payment."
+        raise InvalidInput("keys", own, "at least one whose signature is still missing", sentence=sentence)
     print_text(f"pays {described}", target)
     wallets.unlock(password.read())
     _write_proposal(wallets.sign_proposal(proposal), target)

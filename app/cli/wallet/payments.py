@@ -181,7 +181,7 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
 @click.option("--faucet", is_flag=True, help="Pay from the faucet instead. Needs no password.")
 @click.option("--memo", default="", help="Public note. With --many, it is used for the lines that have no memo.")
 @click.option("--tip", type=click.IntRange(0, 10**9), default=NORMAL_TIP, help="Tip in units per gas.")
-@click.option("--at", "moment", metavar="WHEN", help=f"Continue the run first, until: {MOMENTS}.")
+@click.option("--at", "moment", metavar="WHEN", help=f"Continue the run until this moment first: {MOMENTS}.")
 @password_options
 @json_option
 def send_coins(
@@ -243,7 +243,7 @@ def send_coins(
     elif isinstance(action, Transfer):
         sent = payments.request_coins(action.recipient, action.amount)
     else:
-        raise click.UsageError("The faucet pays only one account at a time")
+        raise click.UsageError("The faucet can pay only one account at a time")
     view = run.go_on(payments, sent, as_json)
     holders = wallets.get_holders(payments.world)
     names = [holder.name for payment in action.get_payments() if (holder := holders.get(payment.recipient))]
@@ -254,11 +254,11 @@ def send_coins(
 
 def _check_can_sign(wallets: Wallets, payer: WalletAccount) -> None:
     if payer.is_watch_only:
-        raise click.ClickException(f"“{payer.label}” is watch-only: this wallet has no key to pay from it.")
+        raise click.ClickException(f"“{payer.label}” is watch-only: this wallet doesn't have its key.")
     if wallets.get_signer(payer) is None:
         command = suggest_command(wallets.keystore, "multisig", "propose", "--help")
         raise click.ClickException(
-            f"A single signature from this wallet can't pay from “{payer.label}”. For instructions, run: {command}"
+            f"One signature from this wallet is not enough for “{payer.label}”. For instructions, run: {command}"
         )
 
 
@@ -275,7 +275,8 @@ def _wait_for(payments: Payments, text: str) -> None:
     while height is not None and (reached := get_node_head(simulation.world, node, simulation.now_us).height) < height:
         if simulation.now_us >= start_us + MAX_WAIT_US:
             allowed = f"a height reached within a day; n{node:02d} is at {reached}"
-            raise InvalidInput("moment", text, allowed)
+            sentence = f"Block {height} was not reached within a day. Node n{node:02d} is at block {reached}."
+            raise InvalidInput("moment", text, allowed, sentence=sentence)
         simulation.run_until(TimeUs(simulation.now_us + SECOND))
     payments.session.go_live()
 

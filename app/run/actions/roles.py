@@ -55,7 +55,8 @@ def check_is_free(world: World, name: str) -> None:
         steps_left = role.application.steps[role.application.done :]
         if any(step.person == role.person for step in steps_left):
             allowed = f"a later time, as it is still setting up the scenario (steps left: {len(steps_left)})"
-            raise InvalidInput("role", name, allowed)
+            sentence = f"'{name}' is still setting up the scenario (steps left: {len(steps_left)}). Try again later."
+            raise InvalidInput("role", name, allowed, sentence=sentence)
 
 
 def _list_applications(world: World) -> list[Application]:

@@ -35,7 +35,7 @@ SCENARIO_BRIEFS: Final = {
     "ethereum": "proof of stake as on mainnet",
     "ethereum-dev": "a chain for Ethereum's tools",
     "exchange-pool": "traders swap coins in a pool",
-    "flash-arbitrage": "trading without money of your own",
+    "flash-arbitrage": "trading without your own money",
     "identity": "prove your age, but not your name",
     "lending-market": "loans secured by a falling coin",
     "monero-2025": "the pool Qubic mines selfishly",
@@ -61,7 +61,7 @@ SCENARIO_BRIEFS: Final = {
 RECORDING_BRIEFS: Final = {
     "a-bug-and-its-fix": "a bank is robbed, then fixed",
     "a-fork": "two blocks at the same time",
-    "a-liquidation": "a coin falls, and a loan with it",
+    "a-liquidation": "a falling coin sinks a loan",
     "a-recall": "mouldy grain is traced",
     "a-rush": "full blocks, and rising fees",
     "a-token-is-born": "a founder sells a token",

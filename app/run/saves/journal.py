@@ -269,7 +269,7 @@ def find_journal(directory: Path) -> Path:
             _release(_lock(path))
         except StorageBusy:
             return path
-    raise MissingFile(f"no other chainroom is running with saves in {directory}")
+    raise MissingFile(f"No other chainroom is running with saves in {directory}.")
 
 
 def is_open(directory: Path, run_id: str) -> bool:
@@ -303,7 +303,7 @@ def take_abandoned(directory: Path, save: Callable[[SaveDocument, float], str]) 
         except FileNotFoundError:  # handled by another program meanwhile
             found = []
         except OSError as error:
-            found = [Abandoned({}, 0.0, f"{path}: cannot be read: {error.strerror}")]
+            found = [Abandoned({}, 0.0, f"{path} cannot be read: {error.strerror}")]
         except NewerFile as error:
             found = [Abandoned({}, 0.0, str(error))]
         finally:
@@ -340,12 +340,12 @@ def _repair(path: Path, intact: _JournalContent) -> tuple[_JournalContent, str]:
         lines.pop()
     repaired = repair_run(lines)
     if repaired is None or repaired.line_count < intact.damaged_line:
-        return intact, f"{damage}, so what happened from there on is left out"
+        return intact, f"{damage}, so everything from there on is left out"
     recorded = msgspec.json.encode(record(repaired.simulation, repaired.bookmarks))
     document = _add_view(msgspec.json.decode(recorded), repaired.view)
     content = intact._replace(document=document, written_s=repaired.view.get("written_s", intact.written_s))
     if repaired.line_count < len(lines):
-        return content, f"{damage}, and what happened after line {repaired.line_count} is left out"
+        return content, f"{damage}, and everything after line {repaired.line_count} is left out"
     return content, f"{damage}, but the run was restored to its end"
 
 
@@ -437,7 +437,9 @@ def _decode_line(line: bytes, path: Path) -> dict[str, Any]:
     """Return the content of a line. Raises NewerFile, DecodeError, TypeError."""
     addition = msgspec.json.decode(line, type=dict[str, Any])
     if addition.get("rules_version", 0) > RULES_VERSION or addition.get("format_version", 0) > FORMAT_VERSION:
-        raise NewerFile("a newer chainroom wrote it, please update; the file was left as it is", path)
+        raise NewerFile(
+            "was written by a newer chainroom. Update chainroom to open it. The file was left as it is", path
+        )
     return addition
 
 
@@ -466,7 +468,7 @@ def _lock(path: Path) -> Any:
         try:
             lock.acquire()
         except Timeout:
-            raise StorageBusy("another chainroom is writing it", path) from None
+            raise StorageBusy("is being written by another chainroom", path) from None
     return lock
 
 

@@ -141,7 +141,7 @@ def _read_previous(saves: Saves) -> SaveDocument | None:
         pass
     except NewerFile:
         name = saves.move_aside(LAST, "last of another release")
-        saves.on_notice(f"The previous run is from another release. It has been saved as “{name}”.")
+        saves.on_notice(f"The previous run is from a different release. It has been saved as “{name}”.")
     except DamagedFile:
         kept = set_aside(saves.directory / f"{LAST}.json", "unreadable")
         saves.on_notice(f"The previous run cannot be read. Its file has been kept as {kept}")
@@ -240,7 +240,7 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
         raise InvalidReplay("it was recorded under rules that this version does not support")
     skip_ahead(replay, report_percent(on_progress))
     if replay.document.steps - replay.simulation.world.kernel.steps > most_events:
-        raise InvalidReplay(f"it is long; to replay it, run '{name_program()} play {LAST}'")
+        raise InvalidReplay(f"it is too long to replay automatically. To replay it, run '{name_program()} play {LAST}'")
     end_us = max(1, replay.document.end_us)
     checkpoints = Checkpoints()
     while not replay.is_finished:

@@ -134,7 +134,7 @@ class RunList:
         row = next((row for row in self._rows.rows if name in _list_files(row)), Row(stem=name))
         is_run = row.run is not None and row.run.entry is not None and row.run.entry.name == name
         class_left = describe_class_left(self._saves, name)
-        loss = ", with the coins and payments in it" if is_run else ""
+        loss = ", along with its coins and payments" if is_run else ""
         if holds_lesson(self.entries[name].summary) and not class_left:
             loss = ", and so will your progress and mark in this lesson, unless another save has them"
         what = f"“{row.name}”"

@@ -36,7 +36,7 @@ class _Unchangeable(Exception):
 
     def report(self, saves: Saves) -> None:
         if str(self):
-            saves.on_notice(f"{self}, so the change is not saved there.")
+            saves.on_notice(f"{self}, so the change was not saved there.")
 
 
 def link_save(saves: Saves, name: str, document: SaveDocument) -> SaveLink:

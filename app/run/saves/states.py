@@ -51,8 +51,8 @@ def _check_run(document: SaveDocument, path: Path) -> None:
     except InvalidReplay as error:
         raise DamagedFile(str(error), path) from None
     if not OLDEST_RULES_VERSION <= version <= RULES_VERSION:
-        known = f"this program has versions {OLDEST_RULES_VERSION} to {RULES_VERSION}"
-        raise NewerFile(f"was recorded with rules version {version}; {known}", path)
+        known = f"this release supports only versions {OLDEST_RULES_VERSION} to {RULES_VERSION}"
+        raise NewerFile(f"was recorded with rules version {version}, but {known}", path)
 
 
 def read_states(entries: Iterable[SaveEntry]) -> list[SavedState]:

@@ -161,7 +161,7 @@ def test_prints_an_input_error_as_one_line() -> None:
 def test_an_unexpected_exception_shows_only_its_type() -> None:
     code, text = run_failing(KeyError("legal winner thank year"))
     assert code == 1
-    assert text == "chainroom: This is a bug (KeyError). Repeat the command with --debug to see where.\n"
+    assert text == "chainroom: This is a bug (KeyError). Repeat the command with --debug to see where it occurred.\n"
 
 
 def test_prints_a_traceback_only_with_debug() -> None:
@@ -199,7 +199,7 @@ def test_prints_an_os_error_as_one_line() -> None:
         (RuntimeError("can't start new thread"), "The system can't start another thread."),
         (BrokenProcessPool("legal winner"), "A worker process was stopped"),
         (ConnectionResetError("legal winner"), "The connection to another program was lost."),
-        (TimeoutError(), "Another program did not answer in time."),
+        (TimeoutError(), "Another program did not respond in time."),
         (ImportError("failed to map segment from shared object"), "A package can't be loaded"),
         (ModuleNotFoundError(name="app.nothing"), "This is a bug"),
         (ExceptionGroup("legal winner", [MemoryError(), KeyError()]), "This is a bug"),
@@ -216,7 +216,7 @@ def test_reports_only_internal_errors_as_bugs(error: Exception, sentence: str) -
 def test_a_missing_package_is_named(package: str, tmp_path: Path) -> None:
     program = f"import sys; sys.modules[{package!r}] = None; from app.__main__ import main; main()"
     result = run_python("-c", program, "serve", "--port", "0", CHAINROOM_HOME=str(tmp_path))
-    assert result.stderr == f"chainroom: The package {package} is missing. Install chainroom again.\n"
+    assert result.stderr == f"chainroom: The package {package} is missing. Reinstall chainroom.\n"
     assert result.returncode == 1
 
 
@@ -278,7 +278,7 @@ def test_rejects_a_file_as_the_saves_folder(
     file = tmp_path / "notes.txt"
     file.write_text("mine")
     for arguments in (["saves", "list"], ["run", "quiet", "--until", "1s", "--save", "one"]):
-        check_failure(chainroom(*arguments, "--saves", file), "notes.txt is a file; saved runs need a folder")
+        check_failure(chainroom(*arguments, "--saves", file), "notes.txt is a file, but saved runs need a folder")
 
 
 @pytest.mark.parametrize(

@@ -114,7 +114,7 @@ def test_deleting_a_link_leaves_its_target_and_backup(
     before = read_folder(sent.parent)
     (folder / "link.json").symlink_to(sent)
     deleted = chainroom("--saves", folder, "saves", "delete", "link", "--yes")
-    assert f"link.json was a link. The file that it led to is kept: {sent}" in deleted.stderr
+    assert f"link.json was a link. The file it pointed to has been kept: {sent}" in deleted.stderr
     assert not (folder / "link.json").is_symlink()
     assert read_folder(sent.parent) == before
 
@@ -194,7 +194,7 @@ def test_the_list_of_lessons_names_the_files_that_it_cannot_read(chainroom: Chai
     assert [lesson["name"] for lesson in json.loads(listed.stdout) if not lesson["unit"]] == ["mine", "mine 2"]
     cut, old = listed.stderr.splitlines()
     assert "cut (1).toml" in cut
-    assert "old.toml is not text" in old
+    assert "old.toml is not UTF-8 or UTF-16 text" in old
 
 
 def test_a_protocol_file_of_any_name_is_loaded(chainroom: Chainroom, sent: Path) -> None:

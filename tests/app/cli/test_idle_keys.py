@@ -118,7 +118,7 @@ def test_a_note_holds_for_all_that_the_command_runs(chainroom, line, noted):
         ),
         (
             "--vary network.nodes=3,4 --nodes 5",
-            ["network.nodes has no effect here, since this command gives it another value."],
+            ["network.nodes has no effect here, since this command overrides it."],
         ),
         ("--vary network.nodes=3", []),
         (

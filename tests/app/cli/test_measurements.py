@@ -34,7 +34,7 @@ def test_check_prints_a_table_and_exits_with_1_when_a_row_is_outside(
     assert [line.split()[0] for line in result.stdout.splitlines()] == ["CHECK", "the", "wrong"]
     assert "outside" in result.stdout
     monkeypatch.setattr(check, "CHECKS", (SEED,))
-    assert "All 1 checks have passed" in chainroom("check", "--seed", "3").stdout
+    assert "All 1 checks passed" in chainroom("check", "--seed", "3").stdout
 
 
 def test_check_gives_a_list_of_rows_as_json(chainroom: Chainroom, monkeypatch: pytest.MonkeyPatch) -> None:

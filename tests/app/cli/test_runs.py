@@ -190,7 +190,7 @@ def test_cannot_verify_an_unknown_rules_version(chainroom: Chainroom, check_fail
         (b"", "is empty"),
         (b'{"chainroom":{"1":{"kind":"save"', "is cut off after 32 bytes"),
         (b"{}", "is not a chainroom file"),
-        (b'{"chainroom":{"1":{"kind":"save","format":7}}}', "has format 7, this chainroom reads up to 1"),
+        (b'{"chainroom":{"1":{"kind":"save","format":7}}}', "format 7; this one reads up to 1"),
         (b'{"chainroom":{"1":{"kind":"save","format":1}},"run":{"1":{"format":"tetris"}}}', "not a chainroom run"),
         (b'{"chainroom":{"1":{"kind":"save","format":1}},"run":{"1":{"format":"chainroom-run"}}}', "is damaged"),
     ],
@@ -245,7 +245,7 @@ def test_damaged_save_is_read_from_its_backup_with_a_note(chainroom: Chainroom, 
     result = chainroom("replay", "one", "--verify")
     assert result.exit_code == 0
     assert result.stderr.startswith("note: ")
-    assert "using the backup one.json.bak" in result.stderr
+    assert "Using the backup one.json.bak" in result.stderr
     assert "! " in chainroom("saves", "list").stdout
 
 
@@ -294,7 +294,7 @@ def test_scenario_is_shown_as_written_or_with_every_key(chainroom: Chainroom) ->
         (b"[network", "can't be read"),
         (b"[network]\nnodes = 0\n", "network.nodes"),
         (b"[netwrok]\nnodes = 3\n", "netwrok"),
-        (b"title = '\xff'", "is not text in UTF-8"),
+        (b"title = '\xff'", "is not UTF-8 or UTF-16 text"),
         (b"title = " + b"[" * 5000, "can't be read"),
     ],
 )

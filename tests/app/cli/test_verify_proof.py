@@ -30,7 +30,7 @@ def test_a_valid_proof_lists_what_is_proven_and_what_is_not(chainroom: Any, proo
     assert result.exit_code == 0, result.output
     assert "proven: cr1q" in result.output
     assert "owned 5 CR and had sent 2 transactions in the state after block #4" in result.output
-    assert "on trust: that the block of this header is on the chain" in result.output
+    assert "on trust: that the block with this header is on the chain" in result.output
 
 
 def test_compares_the_proof_with_a_trusted_block(chainroom: Any, proof: Any) -> None:

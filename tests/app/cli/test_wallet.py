@@ -100,11 +100,11 @@ def test_a_passphrase_derives_different_keys(chainroom: Chainroom, restored: str
     [
         (
             WORDS.replace("sausage", "sausge"),
-            "Word 6, 'sausge', is not in the english list. Did you mean sausage",
+            "Word 6, 'sausge', is not in the English list. Did you mean sausage",
         ),
-        (WORDS + " legal", "number of words can't be 13"),
-        (WORDS.replace("yellow", "year"), "the checksum does not match"),
-        ("", "number of words can't be 0"),
+        (WORDS + " legal", "words, but this one has 13"),
+        (WORDS.replace("yellow", "year"), "Every word is in the English list, but the checksum does not match."),
+        ("", "words, but this one has 0"),
     ],
 )
 def test_each_kind_of_invalid_phrase_has_its_own_error(
@@ -187,7 +187,7 @@ def test_adds_an_ethereum_account(chainroom: Chainroom, check_failure: CheckFail
     account = json.loads(chainroom("wallet", "address", text.lower(), "--json").stdout)
     assert (account["path"], account["public_key"], account["watch_only"]) == ("m/44'/60'/0'/0/0", None, False)
     sign = chainroom("wallet", "sign", "hello", "--account", "Tools", "--password-stdin", stdin=PASSWORD)
-    check_failure(sign, "Ethereum accounts sign in another format")
+    check_failure(sign, "Ethereum accounts sign in a different format")
     check_failure(chainroom("wallet", "address", "--ethereum"), "need --new", 2)
 
 
@@ -239,7 +239,7 @@ def test_signed_message_verifies_and_a_changed_one_does_not(
     check_failure(chainroom("wallet", "verify", tmp_path / "none"), "doesn't exist")
     check_failure(
         chainroom("wallet", "sign", "x", "--account", "7", "--password-stdin", stdin=PASSWORD),
-        "not 7",
+        "There is no account '7'",
     )
 
 
@@ -285,8 +285,8 @@ def test_refused_payment_names_rule_and_numbers_and_changes_nothing(
     send = ("wallet", "send")
     to = "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l"
     options = ("--run", run, "--password-stdin")
-    check_failure(chainroom(*send, to, "5000", *options, stdin=PASSWORD), "rule: ledger/balance")
-    check_failure(chainroom(*send, to, "5", *options, stdin=OTHER), "this is not the password of the wallet")
+    check_failure(chainroom(*send, to, "5000", *options, stdin=PASSWORD), "of fees (rule: ledger/balance).")
+    check_failure(chainroom(*send, to, "5", *options, stdin=OTHER), "That is not the password for this wallet")
     check_failure(chainroom(*send, to[:-1] + "q", "5", *options, stdin=PASSWORD), "address has a typo")
     check_failure(chainroom(*send, to, "five", *options, stdin=PASSWORD), "amount")
     check_failure(chainroom(*send, to, "5", *options, "--node", "99", stdin=PASSWORD), "no node 99")
@@ -355,7 +355,7 @@ def test_at_a_terminal_the_password_is_hidden_and_the_words_are_shown_once(home:
         encoding="utf-8",
         timeout=PATIENCE_S,
     )
-    answers = {"lol12345": "attackers try", PASSWORD: "Press any key when you have written them down"}
+    answers = {"lol12345": "attackers would try", PASSWORD: "Press any key when you have written them down"}
     for password, answer in answers.items():
         child.expect("New password: ")
         child.sendline(password)

@@ -137,7 +137,7 @@ def test_a_killed_run_never_replaces_the_requested_one(serve) -> None:
     start("classroom")
     larger, run = start("classroom", "--set", "network.nodes=20", "--seed", "99")
     assert (run["node_count"], run["seed"]) == (20, 99)
-    assert re.search(r"not continued. It is saved as “classroom \d+", larger.output.read_text(encoding="utf-8"))
+    assert re.search(r"not resumed. It is saved as “classroom \d+", larger.output.read_text(encoding="utf-8"))
 
 
 def test_a_dev_chain_begins_anew_unless_the_last_one_is_requested(serve) -> None:
@@ -158,7 +158,7 @@ def test_a_dev_chain_begins_anew_unless_the_last_one_is_requested(serve) -> None
     kill(other)
     served = serve("--dev", "last")
     assert httpx2.post(served.url, json=request | {"method": "eth_chainId"}).json()["result"] == hex(31337)
-    assert "Another run has been open since" in served.output.read_text(encoding="utf-8")
+    assert "Another run has been opened since then" in served.output.read_text(encoding="utf-8")
 
 
 async def begin_class(saves: Saves, *names: str) -> SessionHost:

@@ -28,7 +28,7 @@ def load(*settings: str, name: str = "quiet") -> Scenario:
         (["kind=private", "join=[0, 6]"], "access.join[1]: There is no node 6. The nodes are numbered from 0 to 5"),
         (["kind=private", "join=[0, 1]", "read=[0, 2]"], "access.read can't be 2. It must be nodes of access"),
         (["kind=private", "read=[0]", "propose=[1]"], "access.propose can't be 1. It must be nodes of access"),
-        (["kind=private", "propose=[]"], "access.propose can't be '[]'. It must be at least one node"),
+        (["kind=private", "propose=[]"], "access.propose: List at least one node"),
         (["kind=private", "send=['n06']"], "access.send[0] must be n00 to n05, not 'n06'"),
         (["kind=private", "send=['faucet', 'cr1qx']"], "access.send[1] can't be 'cr1qx'. It must be people"),
         (["kind=private", "anchor_every=0"], "access.anchor_every must be a whole number"),

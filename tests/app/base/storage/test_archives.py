@@ -53,7 +53,7 @@ def test_prefers_the_unicode_name_beside_one_in_a_local_code_page() -> None:
         (change_directory(pack("a"), 20, struct.pack("<I", 10**6)), "it is a damaged zip file"),
         (change_directory(pack("a"), 16, b"\0\0\0\0"), "the zip file is damaged"),
         (change_directory(pack("a", content=bytes(10**6)), 24, struct.pack("<I", 4)), "the zip file is damaged"),
-        (change_directory(pack("a"), 8, b"\1"), "has a password"),
+        (change_directory(pack("a"), 8, b"\1"), "is password-protected"),
         (pack("a", compression=ZIP_BZIP2), "unusual compression"),
     ],
     ids=["no zip", "cut off", "overlap", "checksum", "false size", "password", "compression"],

@@ -101,7 +101,7 @@ def test_full_disk_changes_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPat
         raise OSError(errno.ENOSPC, "No space left on device")
 
     monkeypatch.setattr(os, call, fail)
-    with pytest.raises(StorageError, match=r"file cannot be written: .*; nothing was changed; free some disk space"):
+    with pytest.raises(StorageError, match=r"file cannot be written: .*\. Nothing was changed\. Free some disk space"):
         write_whole(path, b"two", keep_as=tmp_path / "file.bak")
     monkeypatch.undo()
     assert path.read_bytes() == b"one"

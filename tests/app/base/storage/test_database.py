@@ -113,12 +113,12 @@ DAMAGES = {
     "foreign": (b'{"name": "package", "version": "1.0"}', "is not a chainroom file"),
     "list": (b"[1, 2, 3]", "is not a chainroom file"),
     "header is no table": (b'{"chainroom": 7}', "is not a chainroom file"),
-    "other kind": (b'{"chainroom":{"1":{"kind":"stuff","format":1}}}', "is a 'stuff' file of chainroom, not a things"),
+    "other kind": (b'{"chainroom":{"1":{"kind":"stuff","format":1}}}', "is a chainroom 'stuff' file, not a things"),
     "no version": (b'{"chainroom":{"1":{"kind":"things"}}}', "has the format 'None'"),
     "boolean version": (b'{"chainroom":{"1":{"kind":"things","format":true}}}', "has the format 'True'"),
     "table": (
         b'{"chainroom":{"1":{"kind":"things","format":1}},"numbers":[1]}',
-        "has something other than a table as 'numbers'",
+        "has an entry 'numbers' that is not a table",
     ),
     "id": (
         b'{"chainroom":{"1":{"kind":"things","format":1}},"numbers":{"x":{}}}',
@@ -142,7 +142,7 @@ def test_reports_a_damaged_file_without_a_backup_and_keeps_it(tmp_path: Path, na
     content, message = DAMAGES[name]
     path = tmp_path / "things.json"
     path.write_bytes(content)
-    with pytest.raises(DamagedFile, match=rf"things\.json ({message}).*; the file was left as it is"):
+    with pytest.raises(DamagedFile, match=rf"things\.json ({message}).*[Tt]he file was left as it is"):
         read_database(path, THINGS)
     with pytest.raises(DamagedFile, match=message):
         add(path, 1)
@@ -159,7 +159,7 @@ def test_a_damaged_file_is_kept_and_its_backup_is_read(tmp_path: Path, name: str
     path.write_bytes(content)
     assert get_numbers(path, notices=notices) == [1]
     assert len(notices) == 1
-    assert "using the backup things.json.bak, which is one change older" in notices[0]
+    assert "Using the backup things.json.bak, which lacks the latest change" in notices[0]
     assert path.read_bytes() == content  # reading changes nothing
     with change_database(path, THINGS, on_notice=notices.append) as database:
         database.table("numbers").insert({"number": 3})
@@ -177,7 +177,7 @@ def test_a_missing_file_is_read_from_its_backup(tmp_path: Path) -> None:
     add(path, 2)
     path.unlink()
     assert get_numbers(path, notices=notices) == [1]
-    assert "is missing; using the backup" in notices[0]
+    assert "is missing. Using the backup" in notices[0]
 
 
 def test_default_notice_is_a_logged_warning(tmp_path: Path, caplog: pytest.LogCaptureFixture) -> None:
@@ -186,7 +186,7 @@ def test_default_notice_is_a_logged_warning(tmp_path: Path, caplog: pytest.LogCa
     add(path, 2)
     path.write_bytes(b"")
     read_database(path, THINGS)
-    assert "using the backup" in caplog.text
+    assert "Using the backup" in caplog.text
 
 
 def test_newer_format_is_refused_even_with_a_backup(tmp_path: Path) -> None:
@@ -196,7 +196,7 @@ def test_newer_format_is_refused_even_with_a_backup(tmp_path: Path) -> None:
     newer = write_tables({"numbers": {}}, FileKind("things", format=3))
     path.write_bytes(newer)
     for attempt in (lambda: read_database(path, THINGS), lambda: add(path, 3)):
-        with pytest.raises(NewerFile, match="has format 3, this chainroom reads up to 2"):
+        with pytest.raises(NewerFile, match="format 3; this one reads up to 2"):
             attempt()
     assert path.read_bytes() == newer
 
@@ -294,7 +294,7 @@ def test_full_disk_loses_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
         raise OSError(errno.ENOSPC, "No space left on device")
 
     monkeypatch.setattr(os, call, fail)
-    with pytest.raises(StorageError, match="No space left on device; nothing was changed"):
+    with pytest.raises(StorageError, match=r"No space left on device\. Nothing was changed"):
         add(path, 2)
     monkeypatch.undo()
     assert get_numbers(path) == [1]
@@ -418,7 +418,7 @@ def test_reports_a_lock_held_by_another_writer(tmp_path: Path) -> None:
     path = tmp_path / "things.json"
     with (
         lock_file(path),
-        pytest.raises(StorageBusy, match=r"things\.json is in use by another chainroom for more than 0\.05 seconds"),
+        pytest.raises(StorageBusy, match=r"things\.json is still in use by another chainroom after 0\.05 seconds"),
         change_database(path, THINGS, timeout_s=0.05),
     ):
         pass

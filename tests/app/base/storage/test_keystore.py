@@ -83,14 +83,14 @@ def test_an_unlocked_wallet_derives_keys(made: Keystore) -> None:
         key = unlocked.get_key(made.get_account("Maya"))
         assert key.private_key == derive_key(SEED, "m/44'/1'/0'/0'").private_key
     assert unlocked.is_locked
-    with pytest.raises(WalletLocked, match="unlock it with its password"):
+    with pytest.raises(WalletLocked, match="Unlock it with its password"):
         unlocked.get_key(made.get_account("Maya"))
 
 
 def test_revealing_the_phrase_requires_the_password(made: Keystore) -> None:
     assert made.reveal_phrase(PASSWORD) == (PHRASE, PASSPHRASE)
     for call in (made.unlock, made.reveal_phrase):
-        with pytest.raises(WrongPassword, match=r"wallet\.json: this is not the password of the wallet"):
+        with pytest.raises(WrongPassword, match=r"wallet\.json: That is not the password for this wallet"):
             call(OTHER)
 
 
@@ -259,7 +259,7 @@ def change_file(keystore: Keystore, table: str, key: str, value: object, row: in
 def test_any_changed_byte_is_damage_not_a_wrong_password(made: Keystore) -> None:
     good = made.path.read_text()
     made.path.write_text(good.replace('"box":"', '"box":"00', 1))
-    with pytest.raises(DamagedFile, match="has a wrong checksum"):
+    with pytest.raises(DamagedFile, match="has the wrong checksum"):
         made.unlock(PASSWORD)
 
 
@@ -271,7 +271,7 @@ def test_damaged_wallet_is_read_from_its_backup(made: Keystore) -> None:
     assert [account.label for account in again.get_public()[1]] == ["Maya"]
     assert len(notices) == 1, "told once"
     assert again.reveal_phrase(PASSWORD) == (PHRASE, PASSPHRASE)
-    assert "is cut off after 100 bytes; using the backup" in notices[0]
+    assert "is cut off after 100 bytes. Using the backup" in notices[0]
 
 
 def test_detects_a_tampered_address(made: Keystore) -> None:
@@ -280,7 +280,7 @@ def test_detects_a_tampered_address(made: Keystore) -> None:
     with pytest.raises(DamagedFile, match="account 0 is damaged"):
         made.get_accounts()
     change_file(made, "accounts", "public_key", thief.public_key.hex())
-    with made.unlock(PASSWORD) as unlocked, pytest.raises(DamagedFile, match="the file has been tampered with"):
+    with made.unlock(PASSWORD) as unlocked, pytest.raises(DamagedFile, match="wallet file has been tampered with"):
         unlocked.get_key(made.get_account(0))
 
 
@@ -292,7 +292,7 @@ def test_detects_a_tampered_address_of_an_ethereum_account(made: Keystore) -> No
         assert unlocked.get_key(account).address == account.address
         thief = derive_key(Secret(b"thief" * 8), "m/44'/60'/0'/0/0")
         change_file(made, "accounts", "address", encode_address(thief.address), row=account.number + 1)
-        with pytest.raises(DamagedFile, match="the file has been tampered with"):
+        with pytest.raises(DamagedFile, match="wallet file has been tampered with"):
             unlocked.get_key(made.get_account(account.number))
 
 
@@ -335,7 +335,7 @@ def test_reports_damaged_accounts(made: Keystore, key: str, value: object) -> No
 def test_does_not_import_a_wallet_without_accounts_or_ciphertext(keystore: Keystore, tmp_path: Path) -> None:
     cases: list[tuple[Tables, str]] = [
         ({}, "contains no encrypted recovery phrase"),
-        ({"vault": {"1": {}}}, "its encrypted recovery phrase is damaged"),
+        ({"vault": {"1": {}}}, "wallet's encrypted recovery phrase is damaged"),
     ]
     for tables, message in cases:
         (tmp_path / "strange.json").write_bytes(write_tables(tables, WALLET))

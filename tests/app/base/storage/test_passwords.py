@@ -47,7 +47,7 @@ COMMON = [
         ("", "has 0 characters. Use at least 8"),
         ("tr4!kQz", "has 7 characters"),
         ("x7" * 600, "Use at most 1024"),
-        *((text, "among the first that attackers try. .*word") for text in COMMON),
+        *((text, "one of the first that attackers would try. .*word") for text in COMMON),
     ],
 )
 def test_weak_passwords_are_refused_with_a_reason(password: str, reason: str) -> None:

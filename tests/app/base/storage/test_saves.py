@@ -90,7 +90,7 @@ def test_damaged_save_falls_back_to_the_version_before(saves: Saves, tmp_path: P
     saves.write("one", {"seed": 9}, overwrite=True)
     (saves.directory / "one.json").write_text("scribble")
     assert saves.read("one") == RUN
-    assert "using the backup" in notices[0]
+    assert "Using the backup" in notices[0]
 
 
 def test_shipped_run_cannot_be_deleted(saves: Saves) -> None:
@@ -171,9 +171,9 @@ def test_export_and_import_do_not_overwrite_by_default(saves: Saves, tmp_path: P
         (b"", DamagedFile, "is empty"),
         (b'{"chainroom":{"1":', DamagedFile, "is cut off after 18 bytes"),
         (b'{"hello": "world"}', DamagedFile, "is not a chainroom file"),
-        (write_tables({}, FileKind("wallet", 1)), DamagedFile, "is a 'wallet' file of chainroom, not a save"),
+        (write_tables({}, FileKind("wallet", 1)), DamagedFile, "is a chainroom 'wallet' file, not a save"),
         (write_tables({}, SAVE), DamagedFile, "contains no run"),
-        (write_tables({"run": {"1": RUN}}, FileKind("save", 99)), NewerFile, "has format 99"),
+        (write_tables({"run": {"1": RUN}}, FileKind("save", 99)), NewerFile, "format 99; this one reads"),
         (b"[" * 100_000 + b"]" * 100_000, DamagedFile, "is nested too deeply"),
     ],
 )
@@ -203,7 +203,7 @@ def test_never_writes_a_save_that_it_cannot_read(saves: Saves, monkeypatch: pyte
     assert saves.read("large") == large
     monkeypatch.setattr("app.base.storage.database.LIMIT_BYTES", 1000)
     saves.write("small", {"text": "x"})
-    with pytest.raises(StorageError, match=r"too large: .* a shorter run"):
+    with pytest.raises(StorageError, match=r"too large .* a shorter run"):
         saves.write("small", {"text": "x" * 1000}, overwrite=True)
     assert saves.read("small") == {"text": "x"}
 

@@ -82,7 +82,7 @@ def test_damaged_file_never_stops_the_program(path: Path) -> None:
     assert Settings(path)["theme"] == "light"
     (kept,) = path.parent.glob("settings.json.damaged-*")
     assert kept.read_text() == "scribble"
-    assert "using the default settings" in notices[0]
+    assert "Using the default settings" in notices[0]
     assert kept.name in notices[-1]
 
 

@@ -28,7 +28,7 @@ def test_reads_big_endian_text_with_a_byte_order_mark() -> None:
 
 @pytest.mark.parametrize("encoding", ["cp1252", "latin-1"])
 def test_reports_a_legacy_encoding(encoding: str) -> None:
-    with pytest.raises(StorageError, match="byte 3 is 0xeb, as in Windows-1252"):
+    with pytest.raises(StorageError, match=r"byte 3 is 0xeb.*such as Windows-1252"):
         decode_text("Zoë".encode(encoding), "list.csv")
 
 

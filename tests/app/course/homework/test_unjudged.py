@@ -103,7 +103,7 @@ def test_a_terminal_asks_whether_to_go_on(typed, row, monkeypatch):
     terminal = SimpleNamespace(isatty=lambda: True)
     monkeypatch.setattr(lesson_grade, "sys", SimpleNamespace(stdin=terminal, stderr=terminal))
     Path("a.json").write_bytes(play("Ana", LONG_S))
-    assert "Go on without a limit?" in CliRunner().invoke(cli, ["lesson", "grade", "a.json"], input=typed).output
+    assert "Continue without a limit?" in CliRunner().invoke(cli, ["lesson", "grade", "a.json"], input=typed).output
     assert read_marks() == [("start", *row)]
 
 

@@ -204,8 +204,8 @@ def test_restores_the_run_beyond_a_damaged_line(tmp_path: Path, session: Session
 @pytest.mark.parametrize(
     ("changes", "kept", "words"),
     [
-        ({2: lambda _: b"lost\n"}, 1, "line 2 of 6 is damaged, so what happened from there on is left out"),
-        ({3: lambda _: b"lost\n", 5: lambda _: b"lost\n"}, 4, "what happened after line 4 is left out"),
+        ({2: lambda _: b"lost\n"}, 1, "line 2 of 6 is damaged, so everything from there on is left out"),
+        ({3: lambda _: b"lost\n", 5: lambda _: b"lost\n"}, 4, "everything after line 4 is left out"),
         ({4: lambda line: line.replace(b'"node":1', b'"node":2')}, 3, "line 4 of 6 is damaged, so"),
     ],
 )

@@ -172,7 +172,7 @@ def test_does_not_resume_a_run_that_would_take_too_long(
     assert document is not None
     keep_run(saves, document)
     monkeypatch.setattr(last_run, "MAX_EVENTS", 10)
-    with pytest.raises(InvalidReplay, match="it is long"):
+    with pytest.raises(InvalidReplay, match="it is too long"):
         continue_run(saves, ignore)
 
 

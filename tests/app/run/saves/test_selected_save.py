@@ -158,7 +158,7 @@ def test_the_content_of_a_file_decides_whether_it_is_a_save_or_a_record(saves):
     assert [entry.name for entry in saves.get_own_entries()] == ["20261215.class-a"]
     assert list_record_files(saves) == [record]
     for words in ("saves", "delete", "--yes"), ("run", "quiet", "--until", "1s", "--force", "--save"):
-        assert "record of a class" in CliRunner().invoke(cli, [*words, record.stem]).output
+        assert "class's record" in CliRunner().invoke(cli, [*words, record.stem]).output
     assert record.read_text() == "{ a damaged record"
 
 

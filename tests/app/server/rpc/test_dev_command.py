@@ -74,7 +74,7 @@ def test_every_command_finds_a_killed_first_chain_as_last(start_node: Callable[.
 
     node = start_node("last")
     assert node.ask("eth_blockNumber") == "0x5"
-    assert "did not end properly continues" in node.output.read_text(encoding="utf-8")
+    assert "did not exit properly continues" in node.output.read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(
@@ -85,7 +85,7 @@ def test_every_command_finds_a_killed_first_chain_as_last(start_node: Callable[.
         (["--chain-id", "1"], "mainnet"),
         (["--hardfork", "london"], "--hardfork"),
         (["--no-mining", "-b", "2"], "exclude each other"),
-        (["split-and-heal", "--balance", "0"], "--balance needs a new chain"),
+        (["split-and-heal", "--balance", "0"], "--balance only applies to a new chain"),
         (["--host", "somewhere"], "--host"),
         (["--derivation-path", "m/0"], "--derivation-path can't be 'm/0"),
         (["-m", "abandon " * 12], "checksum"),

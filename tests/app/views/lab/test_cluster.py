@@ -60,7 +60,7 @@ def wait_until(holds: Callable[[], bool]) -> None:
 def check_explained(result: Result, words: str) -> None:
     assert result.exit_code == 1
     assert words in result.stderr
-    assert "The same command continues the sweep in" in result.stderr
+    assert "Run the same command again to continue the sweep in" in result.stderr
     assert "Traceback" not in result.stderr
 
 
@@ -108,7 +108,7 @@ def test_names_a_killed_scheduler_without_a_traceback(tmp_path: Path, monkeypatc
                 _, errors = program.communicate(timeout=PATIENCE_S)
     assert errors == (
         f"chainroom: The connection to the Dask scheduler at {address} was lost. "
-        f"The same command continues the sweep in {table}.\n"
+        f"Run the same command again to continue the sweep in {table}.\n"
     )
 
 

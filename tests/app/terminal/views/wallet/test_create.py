@@ -98,9 +98,9 @@ async def test_explains_a_weak_password_and_warns_about_a_passphrase(home: Path)
         await player.press("enter", "enter")
         await player.see("has 0 characters. Use at least 8")
         await player.type("password1")
-        await player.see("among the first that attackers try")
+        await player.see("one of the first that attackers would try")
         await player.press("tab", "x")
-        await player.see("among the first that attackers try")  # while the next field is filled in, too
+        await player.see("one of the first that attackers would try")  # while the next field is filled in, too
         await player.press("enter", *"zebra")  # a new password replaces the hidden one
         assert dialog.form.query_one("#password", Input).value == "zebra"
         assert not dialog.form.query_one("#again", Input).value, "the whole new password must be repeated"

@@ -60,7 +60,7 @@ async def test_restoring_word_by_word_reports_mistakes(home: Path) -> None:
         await player.pause()
         assert "is not in the english list" not in player.text
         await player.press("z", "o", "o", "enter")  # no word is missing: enter checks them all
-        await player.see("every word is in the english list, but the checksum does not match")
+        await player.see("Every word is in the English list, but the checksum does not match")
         words[4].value = "abandon"
         await player.pause()
         dialog.form.main.press()
