@@ -25,6 +25,7 @@ from chain.ledger.parameters import LedgerParameters
 from chain.simulation.world import World
 from chain.units import COIN_DECIMALS, Address, Hash
 from chain.wallet.address import encode_address, encode_ethereum_address, shorten_address
+from chain.wording import format_value
 
 NO_LABELS: Final[Mapping[Address, str]] = {}
 NO_NOTES: Final[Mapping[Hash, str]] = {}
@@ -242,7 +243,9 @@ class Holders:
             for names in self.participants, self.labels, simulated:
                 found = [address for address, known in names.items() if fold_name(known, form) == fold_name(name, form)]
                 if len(found) > 1:
-                    raise InvalidInput("name", name, "a name that only one person has; enter the address instead")
+                    allowed = "a name that only one person has; enter the address instead"
+                    sentence = f"More than one person is called '{format_value(name)}'. Enter the address instead."
+                    raise InvalidInput("name", name, allowed, sentence=sentence)
                 if found:
                     return found[0]
         return self.find_simulated(name.removesuffix(MARK)) if name.endswith(MARK) else None

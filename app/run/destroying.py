@@ -100,7 +100,7 @@ def _check(saves: Saves, name: str, reason: Remains, new: SaveDocument | None, n
         is_elsewhere = reason.name not in ("", name) and contains(saves.read(reason.name), old)
         if is_elsewhere and not _subtract(lost_tables, saves.read_other_tables(reason.name)):
             return
-    raise WouldLoseWork("holds work that no other save has, so it stays as it is", f"the save {name}")
+    raise WouldLoseWork("contains work that isn't in any other save, so it was not changed", f"the save {name}")
 
 
 def _subtract(tables: Tables, others: Tables) -> Tables:

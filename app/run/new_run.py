@@ -94,14 +94,16 @@ def describe_adaptation(before: Scenario, after: Scenario) -> list[str]:
     new = get_consensus_parameters(after)
     notes = []
     if new.interval != old.interval:
-        notes.append(f"Blocks come every {format_span(new.interval)}, not every {format_span(old.interval)}.")
+        notes.append(
+            f"Blocks are now made every {format_span(new.interval)} instead of every {format_span(old.interval)}."
+        )
     if getattr(old, "mining", "") == "manual":
         notes.append("Blocks are now made automatically, not only on request.")
     if _is_mined(old) and not _is_mined(new) and len(set(compute_hash_rates(before, before.seed).values())) > 1:
-        notes.append("The miners' different hash rates don't count here.")
+        notes.append("The miners' different hash rates have no effect here.")
     is_stake_lost = _is_mined(new) and not _is_mined(old)
     if is_stake_lost and len(set(compute_stakes(before))) > 1:
-        notes.append("The nodes' different stakes don't count here.")
+        notes.append("The nodes' different stakes have no effect here.")
     return notes
 
 
@@ -178,7 +180,7 @@ def warn_of_memory(scenario: Scenario) -> str:
     if voters * nodes < MANY_VOTES.get(protocol, sys.maxsize):
         return ""
     return (
-        f"Under {protocol}, {voters} voters and {nodes} nodes can take gigabytes of memory. "
+        f"Under {protocol}, {voters} voters and {nodes} nodes can use gigabytes of memory. "
         "Reduce network.nodes, or give fewer of them a stake (nodes.stakes_coins)."
     )
 

@@ -153,11 +153,11 @@ def describe_failure(simulation: Simulation) -> str:
     try:
         line = write_line(simulation, simulation.now_us)
     except InvalidInput:
-        advice = "" if file_name else ": report it with its save"
-        return f"{what}. The run has too many commands for a line that reproduces the error{advice}."
+        advice = "" if file_name else ", so attach its save to your bug report"
+        return f"{what}. The run has too many commands to be shared as a line{advice}."
     if file_name:
         return f"{what}. To see that moment, run: {name_command('play', line, '--protocol', f'./{file_name}')}"
-    return f"{what}. For a bug report, this line reproduces it: {line}"
+    return f"{what}. To report the bug, include this line, which reproduces it: {line}"
 
 
 def read_line(text: str) -> MomentLine:
@@ -193,7 +193,7 @@ def _unpack(text: str) -> tuple[_Packed, Scenario]:
             raise InvalidReplay("part of this line is missing, or something was added to it")
         packed = build_reader(_Packed)(data)
         if packed.version not in (_MOMENT, _STORY) or not OLDEST_RULES_VERSION <= packed.rules_version <= RULES_VERSION:
-            raise InvalidReplay("this line is from a newer chainroom")
+            raise InvalidReplay("this line was made by a newer version of chainroom")
         table = merge_tables(_read_base(packed.scenario, packed.rules_version), packed.changes)
         return packed, convert_scenario(table, packed.rules_version)
 

@@ -251,7 +251,7 @@ def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: boo
         else:
             first = _find_first(world, fork, at_us)
             makers = f"{_name_makers(world, first)} {'both' if len(first) == 2 else 'all'} {get_making(world)}"
-            text = f"A fork: {makers} a block {tip.height}. The next blocks will decide which one wins."
+            text = f"The chain has forked: {makers} block {tip.height}. The next blocks will decide which one wins."
         return max(tip.published_us, at_us - STAYS_US + 1), text
     others = (rival for rival in islice(rivals, MAX_RIVALS) if _find_end(world, *rival, head) == over_us)
     ended = [(tip, fork), *others]  # several branches may end at once
@@ -306,7 +306,7 @@ def _describe_winner(world: World, fork: BlockRecord, at_us: TimeUs) -> str:
     others = [record for record in _find_first(world, fork, at_us) if record is not winner]
     names = _name_makers(world, others)
     kept = f"{name_maker(world, winner)}'s block {winner.height}"
-    end = f"{names}'s is lost" if len(others) == 1 else f"those of {names} are lost"
+    end = f"{names}'s block is stale" if len(others) == 1 else f"the blocks by {names} are stale"
     return f"The fork is over: all nodes build on {kept}, and {end}."
 
 
@@ -317,7 +317,7 @@ def _describe_loss(world: World, undone: set[BlockRecord], at_us: TimeUs) -> str
     known = KnownChain(world, at_us)
     has_uncles = any(find_reward_status(known, record) in ("uncle", "possible uncle") for record in undone)
     gone = "gone, except for any uncle reward" if has_uncles else "gone"
-    which, pronoun = ("other one is", "it") if len(tips) == 1 else ("others are", "they")
+    which, pronoun = ("other one", "it") if len(tips) == 1 else ("others", "they")
     return (
         f"All nodes follow one chain again. The {which} lost: {plural(len(undone), 'block is', 'blocks are')} undone, "
         f"the {coins} coins earned there are {gone}, and payments that only {pronoun} included are pending again."

@@ -153,7 +153,7 @@ class Narrator:
                 for command in plan(run):
                     run.submit(command)
             except ChainroomError as error:
-                yield f"This did not work: {explain_mistake(error)}"
+                yield f"That didn't work: {explain_mistake(error)}"
         run.run_until(until_us)
 
 

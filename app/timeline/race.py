@@ -203,7 +203,7 @@ class Race:
                 _describe_outcome(course, what, is_contrasted=has_undone)
                 for course, what in zip(courses, (subject, "it"), strict=True)
             )
-            lead = "Neither finishes: " if len(unfinished) == len(courses) else ""
+            lead = "Neither is finished: " if len(unfinished) == len(courses) else ""
             return f"{lead}{self.names[0]} {first}; {self.names[1]} {second}.{limit}"
         waits_us = [course.final_us - course.sent_us for course in finished]
         (sooner_us, winner), (later_us, loser) = sorted(zip(waits_us, self.names, strict=True))
@@ -230,18 +230,18 @@ def _is_sooner_unclear(one: PaymentCourse, other: PaymentCourse) -> bool:
 def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted: bool) -> str:
     """Return what a protocol does to a payment. ``is_contrasted`` says that one of the two undoes it."""
     if course is None:
-        return f"never gets {what}"
+        return f"never receives {what}"
     last = course.turns[-1]
     included = next((turn for turn in course.turns if turn.stage in ("in a block", "final")), None)
     is_canonical = course.state in ("confirmed", "final", "failed")
     if included is None and is_canonical:
         return f"puts {what} in a block, but not in your node's chain"
     if course.lacks_coins:
-        return f"refuses {what} for lack of coins"
+        return f"refuses {what} for insufficient funds"
     if included is None and course.state == "replaced":
-        return f"replaces {what} with another of the same nonce"
+        return f"replaces {what} with one that has the same nonce"
     if included is None and last.stage == "dropped":
-        return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block has it"
+        return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block includes it"
     if included is None:
         return f"leaves {what} waiting"
     wait = format_span(included.at_us - course.sent_us)
@@ -253,7 +253,7 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     if last.stage == "final" and course.is_one_sided:
         return f"makes {what} final after {format_span(last.at_us - course.sent_us)}, but not for all nodes"
     if last.stage == "final" and is_contrasted:
-        return f"makes {what} wait {wait} and never takes it back"
+        return f"makes {what} wait {wait} but never undoes it"
     if last.stage == "final":
         return f"makes {what} final after {format_span(last.at_us - course.sent_us)}"
     if course.state == "final":
@@ -269,7 +269,7 @@ def _find_shortfall(world: World, course: PaymentCourse) -> str:
 
 def _name_fault(fault: ActiveFault) -> str:
     if isinstance(fault.command, Partition):
-        return "The network is cut"
+        return "The network is split"
     return to_sentence(fault.command.describe()).removesuffix(".")
 
 

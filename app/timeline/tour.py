@@ -126,7 +126,7 @@ def find_scene(session: Session, address: Address | None, node: NodeId, *, has_r
     if has_raced:
         return Scene(
             Step.WATCH,
-            "Your run is saved, with its payments. Replaying it takes about half a minute.",
+            "Your run and its payments are saved. Replaying it takes about half a minute.",
             "Watch your story",
         )
     return _Reader(session, address, node).read()
@@ -153,7 +153,7 @@ class _Reader:
         standing = [view for view in map(views.get, sent) if not view.is_void]
         first = next((view for view in standing if self._find_cut(view.submission.submitted_us) is None), None)
         if first is None and self._find_cut(self.at_us) is not None:
-            return Scene(Step.MEND, "The network is cut. Heal it before your first payment.", "Heal the network")
+            return Scene(Step.MEND, "The network is split. Heal it before your first payment.", "Heal the network")
         if first is None:
             return self._offer_payment(Scene(Step.PAY, "Your coins have arrived.", _name_payment(FIRST_PAYEE)))
         if isinstance(first.obstacle, reasons.Outage) and first.standing != "final":
@@ -192,18 +192,18 @@ class _Reader:
         if balance.spendable + balance.incoming >= needed:
             return Scene(Step.AWAIT_COINS, "The faucet has sent you coins. They will arrive with the next block.")
         return Scene(
-            Step.COINS, "You need coins to make a payment. In this network, a faucet gives coins away.", "Get coins"
+            Step.COINS, "You need coins to make a payment. On this network, a faucet gives them away.", "Get coins"
         )
 
     def _offer_cut(self) -> Scene:
         if (cut := self._find_cut(self.at_us)) is not None:
             side = [other for other in range(self.world.node_count) if cut.sides[other] == cut.sides[self.node]]
             names = join_names([name_node(self.world, other) for other in side])
-            text = f"The network is cut. Your side: {names}."
+            text = f"The network is split. Your side: {names}."
             return self._offer_payment(Scene(Step.PAY_AGAIN, text, _name_payment(SECOND_PAYEE)))
         if self.world.consensus.name != MINING or choose_cut(self.world, self.node) is None:
             return self._offer_race("Your payment is final.", None)
-        text = "Your payment is final. Are all payments this safe once in a block?"
+        text = "Your payment is final. Is every payment in a block this safe?"
         return self._offer_payment(Scene(Step.CUT, text, "Cut the network and pay again"))
 
     def _follow_second(self, view: TransactionView, cut: ActiveFault) -> Scene:
@@ -218,7 +218,7 @@ class _Reader:
         if view.is_waiting:
             # Another node may have mined it again already, which the page above shows.
             return Scene(Step.UNDONE, f"{undone} It is back in your node's mempool.", "See what happens next", view.id)
-        end = "No other block included it." if view.block is None else f"Block #{view.height} has included it again."
+        end = "No other block included it." if view.block is None else f"It is now in block #{view.height}."
         return self._offer_race(f"{undone} {end}", view.id)
 
     def _await_lead(self, view: TransactionView) -> Scene:

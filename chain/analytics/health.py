@@ -146,7 +146,7 @@ def _is_reserve(world: World, record: BlockRecord, path: list[BlockRecord]) -> b
 def count_slashings(view: BlockWindow) -> int:
     """Return the number of validators that the window's blocks have slashed."""
     if not isinstance(view.world.consensus.rules, GasperRules):
-        raise Missing("this protocol slashes nobody")
+        raise Missing("this protocol has no slashing")
     before, after = (
         sum(validator.is_slashed for validator in record.state.registry.validators)
         for record in (view.reader.path[view.first - 1], view.get_head())
@@ -189,7 +189,7 @@ def count_conflicting_nodes(view: BlockWindow) -> int:
     view.check_canonical()
     world = view.world
     if world.consensus.rules.finality is Finality.DEPTH:
-        raise Missing("confirmations make no block final for good")
+        raise Missing("confirmations never make a block permanently final")
     heights = [final.height for final in list_conflicting_finals(world, view.reader.path, view.at_us)]
     view.note_blocks(heights)
     return len(heights)

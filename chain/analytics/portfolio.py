@@ -47,7 +47,9 @@ def read_portfolio(view: BlockWindow, address: Address) -> dict[str, Any]:
     """
     me = view.reader.numbers.get(address)
     if me is None:
-        raise InvalidInput("address", encode_address(address), "one that appears on the chain")
+        text = encode_address(address)
+        sentence = f"The address {text} doesn't appear on the chain."
+        raise InvalidInput("address", text, "one that appears on the chain", sentence=sentence)
     assets = _list_assets(view)
     prices = {name: asset.prices for name, asset in assets.items()}
     changes = _read_changes(view, assets, me)

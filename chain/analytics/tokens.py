@@ -141,7 +141,9 @@ class TokenList:
             "liquidity": pooled if liquidity else "No pool trades it for dollars.",
             "concentration": f"The largest holder has {concentration:.0f} % of the tokens outside pools.",
             "activity": f"{activity} {accounts} sent or received it in the last {ACTIVITY_MINUTES} minutes.",
-            "owner": f"Its owner can {allowed}." if powers else "No way for its owner to harm holders was found.",
+            "owner": f"Its owner can {allowed}."
+            if powers
+            else "The checks found no way for its owner to harm holders.",
         }
         [grade] = compute_grades(dict(values), RATING, {})
         return TokenRating(
@@ -217,7 +219,7 @@ class TokenList:
 
 def _describe_sale(loss: float) -> str:
     if loss >= 100:
-        return "A trial sale paid nothing: holders can't sell it."
+        return "A trial sale paid nothing, so holders can't sell it."
     if loss >= 0.5:
         return f"Trial sales paid {loss:.0f} % less than the pool quoted."
     return "Trial sales paid what the pool quoted."

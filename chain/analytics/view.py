@@ -187,7 +187,7 @@ class BlockWindow:
         """Return the distribution of power after the latest block. Raises Missing if ``resource`` does not match."""
         self.note_blocks([self.head.height])
         if resource not in ("", self._power.resource):
-            raise Missing(f"power is {self._power.resource} here, not {resource}")
+            raise Missing(f"power is based on {self._power.resource} here, not {resource}")
         return self._power
 
     @cached_property

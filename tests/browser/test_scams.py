@@ -39,7 +39,7 @@ if os.environ.get("CHAINROOM_FULL"):
 async def pay_the_thief(page: Page) -> None:
     await make_guess(page)
     await page.get_by_role("button", name="Received +0.001 coins").tap()
-    await expect(page.locator(".wallet-sheet")).to_contain_text("part in brackets differs")
+    await expect(page.locator(".wallet-sheet")).to_contain_text("part in brackets is different")
     await page.get_by_role("button", name="Sign", exact=True).tap()
     await expect(page.get_by_role("button", name="Go back in time")).to_be_visible()
     await expect(page.locator(".figure-caption")).to_contain_text("coins went from you to the thief.")

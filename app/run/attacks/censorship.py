@@ -37,9 +37,10 @@ def _describe_cartel(world: World, _: c.TurnByzantine, since_us: TimeUs, at_us: 
     branch = islice(world.tree.iter_branch(world.get_canonical(at_us)), 100)
     blocks = [record.block for record in branch if record.published_us > since_us]
     empty = sum(not block.transactions for block in blocks) / (len(blocks) or 1)
+    verb = "is" if len(members) == 1 else "are"
     longer = f"{1 / (1 - share):.1f} times as long" if share < 1 else "forever"
-    text = f"All payments are being censored by {plural(len(members), 'node')} with {100 * share:.0f} % of the power."
-    text += f" So far, {100 * empty:.0f} % of the blocks are empty; in theory, people wait {longer}."
+    text = f"{plural(len(members), 'node')} with {100 * share:.0f} % of the power {verb} censoring all payments."
+    text += f" So far, {100 * empty:.0f} % of the blocks are empty. In theory, people wait {longer}."
     text += " No rule forbids this."
     return AttackStatus(text, empty > 0.5, censors=tuple(members))
 

@@ -22,7 +22,7 @@ def _describe_collusion(world: World, command: c.Collude, since_us: TimeUs, at_u
     honest = [node for node in range(world.node_count) if node not in fault.nodes]
     conflict = find_final_conflict(world, TimeUs(min(at_us, fault.until_us)), honest)
     verb = "voted" if is_over else "vote"
-    text = f"{plural(len(fault.nodes), 'validator')} {verb} with two groups that can't hear each other."
+    text = f"{plural(len(fault.nodes), 'validator')} {verb} with two groups that can't reach each other."
     if conflict is None:
         return AttackStatus(f"{text} No two final blocks conflict.", is_over=is_over)
     names = f"{name_node(world, conflict.node)} and {name_node(world, conflict.other)}"

@@ -33,7 +33,7 @@ _LOSS: Final = "that leaves out this payment. {Victim} has handed over the goods
 _SENTENCES: Final = {
     PurchasePhase.WAITING: ("{Victim} is waiting for {needed} and has seen {seen}."),
     PurchasePhase.DELIVERED: "{Victim} sees {needed} and hands over the goods.",
-    PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, and so kept the goods.",
+    PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, so no goods were lost.",
     PurchasePhase.REVERSED_BY_THIEF: "{Thief}, who has {share} % of the computing power, reveals a longer chain "
     + _LOSS,
     PurchasePhase.REVERSED_BY_NETWORK: "The other miners have built a longer chain " + _LOSS,
@@ -151,10 +151,10 @@ def _describe_plan(purchase: Purchase, names: dict[str, str]) -> str:
     """Return what the thief is doing while the outcome is open."""
     command = purchase.command
     if command.eclipse_us and command.honest_peers:
-        return f"{names['Thief']} spends the coins elsewhere, too, but the node still has an honest peer."
+        return f"{names['Thief']} also spends the coins elsewhere, but the node still has an honest peer."
     if command.eclipse_us:
         return f"{names['Victim']}'s node hears only from {names['the_thief']}, who spends the coins elsewhere."
-    score = f"{plural(purchase.count_secret_blocks(), 'block')} against {_count_public_blocks(purchase)}"
+    score = f"{plural(purchase.count_secret_blocks(), 'block')} to {_count_public_blocks(purchase)}"
     if _is_hopeless(purchase):
         return f"{names['Thief']}'s secret chain is too far behind to win: {score}."
     return f"In secret, {names['thief']} mines a chain without this payment: {score}."

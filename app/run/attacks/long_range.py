@@ -50,13 +50,13 @@ def _describe_newcomer(world: World, command: c.LongRange, fault: ActiveFault, a
         is_fooled = newcomer in find_strays(world, TimeUs(fault.since_us - 1))
         history = "the false history" if is_fooled else "the real history"
         text = f"{name} joined after an earlier attack and keeps {history}, with or without a checkpoint."
-        return AttackStatus(f"{text} Begin a new run to try again.", has_succeeded=is_fooled, is_over=True)
+        return AttackStatus(f"{text} Start a new run to try again.", has_succeeded=is_fooled, is_over=True)
     if at_us < min(joining_us, fault.until_us):
         sellers = plural(len(fault.nodes), "validator")
-        sale = "have left, and sold their old keys" if earlier else "withdraw their stake and sell their old keys"
+        sale = "have left and sold their old keys" if earlier else "withdraw their stake and sell their old keys"
         return AttackStatus(f"{sellers} {sale}. {name} is offline and will join later.")
     if fault.until_us <= joining_us:
-        return AttackStatus("The attack was ended before the old keys were used.", is_over=True)
+        return AttackStatus("The attack was stopped before the old keys were used.", is_over=True)
     strays = find_strays(world, at_us)
     others = sum(node != newcomer for node in strays)
     stayed = f"So do {others} other nodes." if others else "Nodes that stayed online ignore it."
@@ -64,8 +64,8 @@ def _describe_newcomer(world: World, command: c.LongRange, fault: ActiveFault, a
         text = f"The attacker forged a history with the old keys. The newcomer {name} mistakes it for the real one."
         text += f" {stayed}"
         return AttackStatus(text, has_succeeded=True)
-    checkpoint = ", and checks it against its trusted checkpoint" if command.checkpoint else ""
-    return AttackStatus(f"The newcomer {name} asks the attacker for the history{checkpoint}. It has not been fooled.")
+    checkpoint = " and checks it against its trusted checkpoint" if command.checkpoint else ""
+    return AttackStatus(f"The newcomer {name} asks the attacker for the history{checkpoint}. It is not fooled.")
 
 
 def _has_joined(world: World, newcomer: int, earlier: list[ActiveFault], at_us: TimeUs) -> bool:
@@ -76,7 +76,7 @@ def _has_joined(world: World, newcomer: int, earlier: list[ActiveFault], at_us: 
 
 def _describe_producers(world: World, fault: ActiveFault, at_us: TimeUs) -> AttackStatus:
     if at_us < fault.until_us:
-        left = f"{plural(len(fault.nodes), 'block producer')} of {world.node_count}"
+        left = f"{len(fault.nodes)} of {plural(world.node_count, 'block producer')}"
         return AttackStatus(f"{left} have left and sold their old keys. No blocks are made during their turns.")
     real = [record for record in world.tree.records if fault.since_us < record.published_us < fault.until_us]
     lost = sum(not is_ancestor(world, block, world.get_canonical(at_us)) for block in real)

@@ -23,9 +23,9 @@ COLUMNS_AT_ONCE: Final = 4
 MAX_COLUMNS: Final = 120
 """Of a longer race, only the end is drawn."""
 _VERDICTS: Final[dict[RacePhase, tuple[str, State]]] = {
-    "waiting": (DELIVERY + " {shop} waits to deliver", "yours"),
+    "waiting": (DELIVERY + " {shop} is waiting", "yours"),
     "delivered": (DELIVERY + " {shop} has delivered", "holds"),
-    "robbed": ("{shop} is robbed", "broken"),
+    "robbed": ("{shop} was robbed", "broken"),
     "failed": ("The theft has failed", "holds"),
 }
 
@@ -183,5 +183,5 @@ def _describe(race: Race, whose: str, shop: str) -> str:
     if not lead:
         return f"Both chains have {plural(race.honest, 'new block')}."
     if lead > 0 and race.phase == "waiting":
-        return f"{whose} chain is {plural(lead, 'block')} ahead, and stays secret until the shop delivers."
+        return f"{whose} chain is {plural(lead, 'block')} ahead and will stay secret until the shop delivers."
     return f"{whose} chain is {plural(abs(lead), 'block')} {'ahead' if lead > 0 else 'behind'}."

@@ -27,13 +27,13 @@ def _build_selfish(world: World, is_defended: bool) -> list[c.Command]:
 def _describe_selfish(world: World, command: c.TurnByzantine, since_us: TimeUs, at_us: TimeUs) -> AttackStatus:
     node = command.node
     share = get_share(world, command.node, since_us)
-    text = f"{name_node(world, node)} hides new blocks, so other miners waste their work. "
+    text = f"{name_node(world, node)} is hiding its blocks, so other miners waste their work. "
     text += f"This node has {100 * share:.0f} % of the hash rate"
     head = world.get_canonical(at_us)
     blocks = head.height - world.get_canonical(since_us).height
     if blocks < SIGNIFICANT_BLOCKS:
         return AttackStatus(
-            f"{text}. Its earnings are shown after {SIGNIFICANT_BLOCKS} blocks ({blocks} mined so far)."
+            f"{text}. Its earnings will be shown after {SIGNIFICANT_BLOCKS} blocks ({blocks} mined so far)."
         )
     earned = compute_reward_shares(world, at_us, since_us).get(node, 0.0)
     text += f" and earns {100 * earned:.0f} % of the rewards"
@@ -47,7 +47,7 @@ ATTACK: Final = Attack(
     name="selfish-mining",
     title="Mine selfishly",
     summary=(
-        "A pool hides its blocks to waste others' work. No defence here stops one with over a third of the hash rate."
+        "A pool hides its blocks to waste others' work. No defence here works if it has over a third of the hash rate."
     ),
     scenario="attack-selfish-mining",
     earlier_defence=f"the pool has only {EARLIER_SMALL_POOL} % of the hash rate",

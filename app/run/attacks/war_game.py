@@ -109,6 +109,6 @@ def describe_scores(world: World, at_us: int) -> str:
     """Return the scores as a sentence; empty without a game."""
     teams = compute_scores(world, at_us)
     scores = (f"{team.team} has {plural(team.points, 'point')} and {plural(team.coins, 'coin')}" for team in teams)
-    rule = "You score a point for each second that a rival's node lacks the newest block."
+    rule = "You score a point for each second that a rival's node is missing the newest block."
     rules = [] if any(team.points for team in teams) else [rule]
     return " ".join([f"{' · '.join(scores)}.", *rules]) if teams else ""

@@ -34,14 +34,14 @@ def describe_earning(known: KnownChain, block: BlockRecord, name: str = "This bl
     if earning := find_earning(known, block):
         coins = format_coins(earning.amount, known.world.setup.ledger)
         if earning.block is block:
-            return f"{name} is on the chain, and was paid {coins}."
-        return f"{name} was paid {coins} as an uncle in block {earning.block.height}."
+            return f"{name} is on the chain and earned {coins}."
+        return f"{name} earned {coins} as an uncle in block {earning.block.height}."
     if find_reward_status(known, block) == "possible uncle":
-        return f"{name} may still be paid as an uncle, up to block {block.height + MAX_GENERATIONS}."
+        return f"{name} can still earn an uncle reward until block {block.height + MAX_GENERATIONS}."
     if known.get_status(block) != "lost":
         return f"{name} earns a reward only if its branch wins."
     if not pays_uncles(known.world):
-        return f"{name} earns no reward, since only blocks on the chain pay."
+        return f"{name} earns no reward, since it is not on the chain."
     if block.parent is not None and known.is_on_chain(block.parent):
-        return f"{name} earns no reward, since the chain didn't name it as an uncle in time."
-    return f"{name} earns no reward, since only the first block of a lost branch can be an uncle."
+        return f"{name} earns no reward, since it wasn't included as an uncle in time."
+    return f"{name} earns no reward, since only the first block of a losing branch can be an uncle."

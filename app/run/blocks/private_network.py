@@ -16,7 +16,7 @@ def describe_commitment(world: World, commitment: Hash, at_us: TimeUs) -> str:
     record = world.tables.payloads.records.get(commitment)
     members = record.members if record is not None and record.shared_us <= at_us else ()
     who = ", ".join(name_node(world, member) for member in members) or "no one here"
-    return f"members only: commitment {shorten_hash(commitment)}; {who} may read"
+    return f"members only: commitment {shorten_hash(commitment)}; {who} can read it"
 
 
 def build_commitment_fields(world: World, signed: SignedTransaction, at_us: TimeUs) -> list[NamedValue]:
@@ -53,11 +53,9 @@ def explain_anchor(world: World, anchor: AnchorRecord, at_us: TimeUs) -> Explana
     checked = verify(world, anchor, at_us)
     title = f"Anchor of private block #{anchor.height}"
     if checked is None:
-        return Explanation(
-            title, "access/anchor", (), "It is on its way: no block of the public chain includes it yet."
-        )
+        return Explanation(title, "access/anchor", (), "This anchor has not been included in the public chain yet.")
     verdict = checked[0]
     last = {step.name: step for step in verdict.steps}  # the last of several steps with the same name
     numbers = tuple((f"{'✓' if step.is_good else '✗'} {step.name}", step.text) for step in last.values())
-    word = "Every step holds." if verdict.is_good else f"Step “{verdict.steps[-1].name}” fails."
-    return Explanation(title, "access/anchor", numbers, f"{word} On trust: {'; '.join(verdict.trusted)}.")
+    word = "All checks passed." if verdict.is_good else f"Step “{verdict.steps[-1].name}” failed."
+    return Explanation(title, "access/anchor", numbers, f"{word} Taken on trust: {'; '.join(verdict.trusted)}.")

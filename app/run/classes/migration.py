@@ -117,7 +117,7 @@ def migrate(
             with suppress(StorageBusy), hold_class(saves, class_id):
                 _update_record(saves, class_id, states, earliest_s)
         except StorageError as error:
-            saves.on_notice(f"The class in {states[0].where} can't get its own file: {error}")
+            saves.on_notice(f"A separate file for the class in {states[0].where} can't be created: {error}")
             unwritten[class_id] = _merge_states(find_record(saves, class_id), states, earliest_s)
     if not new:
         return records
@@ -187,16 +187,16 @@ def _iter_saved(
             saved_s = entry.changed_at.timestamp()
             runs.append((str(entry.path), saves.read(entry.name), saved_s, is_teaching and entry.is_automatic))
         except ChainroomError as error:
-            on_notice(f"This save is skipped: {describe_error(error)}")
+            on_notice(f"A save was skipped: {describe_error(error)}")
     for where, document, saved_s, is_class in runs:
         try:
             read(document)
             check_rules_version(document["rules_version"])
             carried = _read_saved(where, document, saved_s)
         except InvalidReplay as error:
-            on_notice(f"This save is skipped: {where}: {error}")
+            on_notice(f"A save was skipped: {where}: {error}")
         except _MALFORMED:
-            on_notice(f"What {where} holds of its class can't be read. The file stays as it is.")
+            on_notice(f"The class data in {where} can't be read. The file was not changed.")
         else:
             if carried is not None:
                 yield carried._replace(is_class=is_class or bool(read_highlight(document, NOTES)))
@@ -247,7 +247,7 @@ def _iter_copies(saves: Saves, on_notice: Notice) -> Iterator[_Carried]:
         try:
             record = read_record_file(path, lambda _: None)
         except StorageError as error:
-            on_notice(f"This class is skipped: {error}")
+            on_notice(f"A class was skipped: {error}")
             continue
         if record is not None and path != get_path(saves, record.id):
             record = replace(record, migrated=[*record.migrated, name_part("record", record)])

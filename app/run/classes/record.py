@@ -170,7 +170,7 @@ def check_is_free(saves: Saves, record: ClassRecord) -> None:
         with hold_class(saves, record.id):
             pass
     except StorageBusy:
-        raise ClassIsOpen(f"The class {record.title} is open in another chainroom.") from None
+        raise ClassIsOpen(f"The class {record.title} is open in another instance of chainroom.") from None
     except StorageError:
         pass  # the folder is read-only, so no program can write the record
 
@@ -181,9 +181,9 @@ def read_record_file(path: Path, on_notice: Notice) -> ClassRecord | None:
     try:
         record = None if content is None else convert_record(content)
     except msgspec.ValidationError as error:
-        raise DamagedFile(f"is not the record of a class: {error}", path) from None
+        raise DamagedFile(f"is not a class record: {error}", path) from None
     if record is not None and not CLASS_ID.fullmatch(record.id):
-        raise DamagedFile("is not the record of a class: it has no id", path)
+        raise DamagedFile("is not a class record: it has no id", path)
     return record
 
 

@@ -72,5 +72,5 @@ def _describe_disconnection(scenario: Scenario) -> str:
     if unnamed := apart[MAX_NAMED_NODES:]:
         names += f" and {plural(len(unnamed), 'other node')}"
     hint = " Nodes are numbered from 0." if [0] in others else ""
-    lack = f"no path leads from n{min(largest):02d} to {names}"
+    lack = f"there is no path from n{min(largest):02d} to {names}"
     return f"network.edges splits the network into {len(others) + 1} parts: {lack}.{hint}"

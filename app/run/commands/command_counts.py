@@ -13,7 +13,7 @@ CHANGES: Final = {"partition": "split", "heal": "healing", "mine-block": "mined 
 
 def count_commands(commands: Iterable[Mapping[str, Any]], bookmarks: int = 0) -> str:
     """Return how many of a save's commands there are of each kind, and how many bookmarks. Empty if there are none."""
-    distinct = (saved for saved in name_saved_commands(commands) if saved.replaced is None)
+    distinct = (saved for saved in name_saved_commands(commands) if saved.is_counted)
     nouns = (CHANGES.get(saved.command["command"], saved.noun) for saved in distinct)
     counts = Counter(nouns) + Counter(bookmark=bookmarks)
     return join_parts([_count(number, noun) for noun, number in counts.items()])

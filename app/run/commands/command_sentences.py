@@ -28,11 +28,11 @@ ENDINGS: Final[dict[type[c.FaultCommand], str]] = {
     c.Crash: "{where} {is} running again",
     c.OldKeys: "The old keys of {where} sign a second history, in which they never left",
     c.Collude: "{where} stopped colluding, and the two groups can communicate again",
-    c.LongRange: "The newcomer can reach the other nodes now",
+    c.LongRange: "The newcomer can now reach the other nodes",
     c.Lag: "{where} {is} no longer delayed",
     c.Loss: "{where} stopped losing messages",
     c.ClockSkew: "The clocks of {where} are correct again",
-    c.Eclipse: "{where} {is} free of the attackers",
+    c.Eclipse: "{where} {is} no longer surrounded by attackers",
     c.Churn: "{where} stopped disconnecting and reconnecting",
     c.Traffic: "Payment traffic is back to its previous level",
 }
@@ -58,7 +58,7 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
     ),
     c.StopNode: Sentences("{who} switched off {node}", "{node} was switched off", "Switch off {node}"),
     c.StartNode: Sentences("{who} switched on {node}", "{node} was switched on", "Switch on {node}"),
-    c.CutNode: Sentences("{who} cut all links of {node}", "All links of {node} were cut", "Cut all links of {node}"),
+    c.CutNode: Sentences("{who} cut all links to {node}", "All links to {node} were cut", "Cut all links to {node}"),
     c.ReconnectNode: Sentences("{who} reconnected {node}", "{node} was reconnected", "Reconnect {node}"),
     c.CutLink: Sentences(
         "{who} cut the link between {node} and {other}",
@@ -72,9 +72,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
     ),
     c.Heal: Sentences("{who} healed the network", "The network was healed", "Heal the network"),
     c.SetLag: Sentences(
-        "{who} delayed the messages of {node} by {span}",
-        "The messages of {node} now take {span} longer",
-        "Delay the messages of {node} by {span}",
+        "{who} delayed {node}'s messages by {span}",
+        "{node}'s messages now take {span} longer",
+        "Delay {node}'s messages by {span}",
     ),
     c.SetLinkLag: Sentences(
         "{who} delayed the link between {node} and {other} by {span}",
@@ -82,9 +82,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Delay the link between {node} and {other} by {span}",
     ),
     c.SetHashRate: Sentences(
-        "{who} set the hash rate of {node} to {hashes} per second",
-        "{node} now tries {hashes} per second",
-        "Set the hash rate of {node} to {hashes} per second",
+        "{who} set {node}'s hash rate to {hashes} per second",
+        "{node} now mines at {hashes} per second",
+        "Set {node}'s hash rate to {hashes} per second",
     ),
     c.SetPayee: Sentences(
         "{who} had {node} pay its block rewards to {account}",
@@ -117,9 +117,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Stake {coins} for {node}",
     ),
     c.ExitValidator: Sentences(
-        "{who} had {node} ask to leave the validators",
-        "{node} asked to leave the validators",
-        "Have {node} leave the validators",
+        "{who} had {node} ask to leave the validator set",
+        "{node} asked to leave the validator set",
+        "Have {node} stop validating",
     ),
     c.TurnByzantine: Sentences(
         "{who} made {node} dishonest: it {habit}",
@@ -128,34 +128,34 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
     ),
     c.DoubleSpend: Sentences(
         "{who} had {node} try to spend {coins} twice",
-        "{node} tries to spend {coins} twice",
+        "{node} is trying to spend {coins} twice",
         "Have {node} try to spend {coins} twice",
     ),
     c.Redraw: Sentences(
         "{who} rerolled the dice, so the run continues differently",
         "The dice were rerolled, so the run continues differently",
-        "Roll the dice anew",
+        "Reroll the dice",
     ),
     c.SetTraffic: _TRAFFIC,
     c.GrantAccess: Sentences(
-        "{who} granted {node} the right to {right}",
-        "{node} was granted the right to {right}",
-        "Grant {node} the right to {right}",
+        "{who} granted {node} permission to {right}",
+        "{node} was granted permission to {right}",
+        "Grant {node} permission to {right}",
     ),
     c.RevokeAccess: Sentences(
-        "{who} revoked the right of {node} to {right}",
-        "The right of {node} to {right} was revoked",
-        "Revoke the right of {node} to {right}",
+        "{who} revoked {node}'s permission to {right}",
+        "{node}'s permission to {right} was revoked",
+        "Revoke {node}'s permission to {right}",
     ),
     c.GrantSending: Sentences(
-        "{who} granted {account} the right to send",
-        "The right to send was granted to {account}",
-        "Grant {account} the right to send",
+        "{who} granted {account} permission to send",
+        "Permission to send was granted to {account}",
+        "Grant {account} permission to send",
     ),
     c.RevokeSending: Sentences(
-        "{who} revoked the right of {account} to send",
-        "The right of {account} to send was revoked",
-        "Revoke the right of {account} to send",
+        "{who} revoked permission for {account} to send",
+        "Permission to send was revoked for {account}",
+        "Revoke permission to send for {account}",
     ),
     c.SharePayload: Sentences(
         "{who} shared confidential data from {node}",
@@ -163,9 +163,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Share confidential data from {node}",
     ),
     c.PlayWarGame: Sentences(
-        "{who} started a war game of {teams}",
-        "A war game of {teams} has begun",
-        "Start a war game of {teams}",
+        "{who} started a war game with {teams}",
+        "A war game with {teams} has started",
+        "Start a war game with {teams}",
     ),
     c.Reorg: Sentences(
         "{who} had {node} replace its last {blocks}",
@@ -193,9 +193,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Publish the source of a contract",
     ),
     c.DropTransactions: Sentences(
-        "{who} dropped all waiting transactions",
-        "All waiting transactions were dropped",
-        "Drop all waiting transactions",
+        "{who} dropped all pending transactions",
+        "All pending transactions were dropped",
+        "Drop all pending transactions",
     ),
     c.Partition: Sentences(
         "{who} cut {where} off from the others",
@@ -219,19 +219,19 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Have {where} collude",
     ),
     c.LongRange: Sentences(
-        "{who} had {where} leave and sell the keys, which later sign a second history for a newcomer",
-        "{where} left and sold the keys, which later sign a second history for a newcomer",
+        "{who} had {where} leave and sell the keys, which will be used to forge a history for a newcomer",
+        "{where} left and sold the keys, which will be used to forge a history for a newcomer",
         "Have {where} leave and sell the keys",
     ),
     c.Lag: Sentences(
-        "{who} delayed the messages of {where} by {span}",
-        "The messages of {where} now take {span} longer",
-        "Delay the messages of {where} by {span}",
+        "{who} delayed messages for {where} by {span}",
+        "Messages for {where} now take {span} longer",
+        "Delay messages for {where} by {span}",
     ),
     c.Loss: Sentences(
-        "{who} made {where} lose {percent} % of the messages, which are sent again",
-        "{where} began to lose {percent} % of the messages, which are sent again",
-        "Make {where} lose {percent} % of the messages",
+        "{who} made {where} lose {percent} % of messages, which then have to be resent",
+        "{where} began losing {percent} % of messages, which then have to be resent",
+        "Make {where} lose {percent} % of messages",
     ),
     c.ClockSkew: Sentences(
         "{who} shifted the clocks of {where} by {span}",
@@ -270,10 +270,10 @@ def _find_variant(command: c.Command) -> Sentences | None:
     """Return the sentences for values that give a command another meaning."""
     match command:
         case c.SetLag(extra_us=0):
-            return Sentences("{who} ended the delay of {node}", "{node} is no longer delayed", "Stop delaying {node}")
+            return Sentences("{who} stopped delaying {node}", "{node} is no longer delayed", "Stop delaying {node}")
         case c.SetLinkLag(extra_us=0):
             return Sentences(
-                "{who} ended the delay between {node} and {other}",
+                "{who} stopped delaying the link between {node} and {other}",
                 "The link between {node} and {other} is no longer delayed",
                 "Stop delaying the link between {node} and {other}",
             )
@@ -293,9 +293,9 @@ def _find_variant(command: c.Command) -> Sentences | None:
             return Sentences("{who} made {node} honest again", "{node} is honest again", "Make {node} honest again")
         case c.TurnByzantine(accounts=accounts) if accounts:
             return Sentences(
-                "{who} made {node} obey a sanctions list",
-                "{node} now obeys a sanctions list",
-                "Make {node} obey a sanctions list",
+                "{who} made {node} enforce a sanctions list",
+                "{node} now enforces a sanctions list",
+                "Make {node} enforce a sanctions list",
             )
         case c.SetTraffic(per_1000_s=0) | c.Traffic(per_s=0):
             return Sentences(
@@ -307,7 +307,7 @@ def _find_variant(command: c.Command) -> Sentences | None:
             return Sentences("{who} ended the war game", "The war game is over", "End the war game")
         case c.DropTransactions(transaction=transaction) if transaction:
             return Sentences(
-                "{who} dropped a waiting transaction", "A waiting transaction was dropped", "Drop a waiting transaction"
+                "{who} dropped a pending transaction", "A pending transaction was dropped", "Drop a pending transaction"
             )
         case c.Lag(where=where) if is_link(where):
             return Sentences(
@@ -327,8 +327,8 @@ def _find_partition_variant(partition: c.Partition) -> Sentences | None:
         )
     if partition.where == BRIDGE:
         return Sentences(
-            "{who} split the network into halves that only one node connects",
-            "The network was split into halves that only one node connects",
+            "{who} split the network into two halves connected by a single node",
+            "The network was split into two halves connected by a single node",
             "Split the network, except for one node",
         )
     if partition.where == "all":

@@ -198,7 +198,7 @@ def _describe_trouble(world: World, view: TransactionView) -> str:
     gas = view.receipt.gas_used
     if view.has_failed and gas == view.signed.transaction.gas_limit:
         limit = world.setup.ledger.gas_limit
-        return f"It used all of its {gas} gas, and only the fee was paid. A block holds {limit} gas."
+        return f"It used all of its {gas} gas, and only the fee was paid. The block gas limit is {limit}."
     return describe_reason(view.ending, world)
 
 
@@ -220,7 +220,7 @@ def _describe_ending(world: World, number: int) -> str:
         return to_sentence(describe_fault(fault, name, is_over=True))
     values = _list_values(world, fault, name)
     if fault.get_where().lower() == "minority":  # "fewer than half are running again" would say that most are not
-        values["where"] = "the nodes of the minority"
+        values["where"] = "the nodes in the minority"
     return to_sentence(ENDINGS[type(fault)].format_map(values))
 
 
@@ -256,7 +256,7 @@ def _format_quantity(world: World, command: c.Command) -> dict[str, object]:
         case c.SetLag(extra_us=span_us) | c.SetLinkLag(extra_us=span_us):
             return {"span": format_span(span_us)}
         case c.HoldMessages(span_us=span_us, release_us=release_us):
-            limit = "" if span_us == release_us else f", but only those of the first {format_span(span_us)}"
+            limit = "" if span_us == release_us else f", but only those sent in the first {format_span(span_us)}"
             return {"period": f"for {format_span(release_us)}{limit}"}
         case c.Lag(by=span) | c.ClockSkew(by=span):
             return {"span": format_span(abs(read_span(span)))}

@@ -39,7 +39,7 @@ VERBS: Final = {
     "partition": Verb("Cut off", "the links between the sides are cut", "split, disconnect, isolate, outage"),
     "stop": Verb("Switch off", "they neither send nor receive", "outage, offline, shut down, kill"),
     "lag": Verb("Slow down", synonyms="delay, latency"),
-    "loss": Verb("Lose messages", "messages get lost and are sent again", "drop, packet loss"),
+    "loss": Verb("Lose messages", "messages are lost and must be resent", "drop, packet loss"),
     "traffic": Verb("Flood with payments", synonyms="spam, load, congestion"),
     "crash": Verb("Crash", "switched off, and the mempool is lost", "outage"),
     "eclipse": Verb("Surround", "attackers take over the links"),
@@ -47,7 +47,7 @@ VERBS: Final = {
     "clock-skew": Verb("Set clocks wrong", synonyms="time"),
     "block-size": Verb("Change the block size", "the block size limit changes", "hard fork, soft fork"),
     "collude": Verb("Let collude", "they vote for two rival blocks"),
-    "old-keys": Verb("Sell old keys", "their sold keys sign a second history"),
+    "old-keys": Verb("Sell old keys", "the buyer signs a second history"),
     "long-range": Verb("Fool a newcomer", "it is shown a second history"),
 }
 """By the name of the fault, the most common ones first."""

@@ -24,31 +24,31 @@ class _Words(NamedTuple):
 
 _COURSES: Final[dict[Course, _Words]] = {
     "finalising": _Words("finalises", "{who} can finalise blocks with {held}.", "Blocks become final."),
-    "mining": _Words("mining", "{who} mine{s} with {held}{height}.", "Any of them may find the next block."),
+    "mining": _Words("mining", "{who} {are} mining with {held}{height}.", "Any of them may find the next block."),
     "manual": _Words("may mine", "{who} can mine with {held}{height}.", "Blocks are mined on request."),
     "unfinal": _Words(
         "not final",
-        "{who} make{s} blocks with {held}, but finalise{s} none.",
+        "{who} can make blocks with {held}, but can't finalise them.",
         "Blocks are still made, but they don't become final.",
     ),
     "running out": _Words(
         "runs out",
-        "{who} run{s} out of turns to sign with only {held}.",
-        "The chain halts once the others have used their turns.",
+        "With only {held}, {who} will run out of turns to sign.",
+        "The chain will halt once the others have used up their turns.",
     ),
-    "waiting": _Words("waits", "{who} wait{s} with {held}.", "The chain has halted."),
+    "waiting": _Words("waits", "{who} {are} waiting with {held}.", "The chain has halted."),
     "marginal": _Words(
         "stalls",
         "{who} can barely finalise blocks with {held}.",
         "The margin is so narrow that blocks rarely become final.",
     ),
     "late": _Words(
-        "not final", "{who} make{s} blocks with {held}, but finality is overdue.", "Even so, finality is overdue."
+        "not final", "{who} {are} making blocks with {held}, but finality is overdue.", "Even so, finality is overdue."
     ),
     "overdue": _Words(
         "overdue", "{who} could continue with {held}, but blocks are overdue.", "Even so, blocks are overdue."
     ),
-    "unknown": _Words("runs", "{who} run{s}{height}.", "The protocol doesn't specify how many nodes it needs."),
+    "unknown": _Words("runs", "{who} {are} running{height}.", "The protocol doesn't specify how many nodes it needs."),
 }
 
 
@@ -59,16 +59,16 @@ def describe_sides(world: World, sides: Sequence[Side], *, has_heights: bool = T
     turnout = sides[0].turnout
     if len(sides) == 1:
         return f"{describe_turnout(turnout)} {_COURSES[sides[0].course].of_network}"
-    split = "The network is split" if len(sides) == 2 else f"The network is split into {len(sides)} sides"
+    split = "The network is split" if len(sides) == 2 else f"The network is split into {len(sides)} parts"
     lead = f"{split}, and {name_needed(turnout)} must vote." if turnout.needed > 1 else f"{split}."
     return " ".join([lead, *(describe_side(world, side, has_height=has_heights) for side in sides[:TOLD_SIDES])])
 
 
 def describe_side(world: World, side: Side, *, has_height: bool = True) -> str:
-    """Return what one side of a split does: ``n00 and n01 wait with 2 of 12 members.``"""
+    """Return what one side of a split does: ``n00 and n01 are waiting with 2 of 12 members.``"""
     return _COURSES[side.course].of_side.format(
         who=name_side(world, side),
-        s="s" if len(side.nodes) == 1 else "",
+        are="is" if len(side.nodes) == 1 else "are",
         held=name_present(side.turnout),
         height=f", at block {side.head.height}" if has_height else "",
     )

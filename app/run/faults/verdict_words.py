@@ -116,7 +116,7 @@ def _iter_liveness_notes(notes: Notes) -> Iterator[str]:
         longest = format_seconds(notes["longest_wait_seconds"])
         yield f"{payments} still waiting after {MANY_BLOCKS} or more blocks. The longest wait was {longest}."
     if seconds := notes["late_finality_seconds"]:
-        yield f"Finality was late: while advancing, it trailed the chain by up to {format_seconds(seconds)}."
+        yield f"Finality was late: it kept advancing, but trailed the chain by up to {format_seconds(seconds)}."
 
 
 def _iter_skipped(notes: Notes) -> Iterator[str]:
@@ -125,7 +125,7 @@ def _iter_skipped(notes: Notes) -> Iterator[str]:
         if len(events) == 1:
             yield f"The event at {first} could not be applied, so the verdict does not cover it."
         else:
-            yield f"{len(events)} events from {first} on could not be applied, so the verdict does not cover them."
+            yield f"{len(events)} events from {first} onwards could not be applied, so the verdict does not cover them."
 
 
 def _format_moment(seconds: float) -> str:

@@ -114,11 +114,11 @@ class ProtocolSwitch:
             yield from self._advance(self.simulation.now_us + RETRY_US)
         if self._cap_factors:
             count = plural(len(self._cap_factors), "transaction")
-            self.notes.append(f"The base fee is higher here: {count} signed again with a higher fee cap.")
+            self.notes.append(f"The base fee is higher here, so {count} had to be signed again with a higher fee cap.")
         if self._delays_us:
             count = plural(len(self._delays_us), "transaction")
             delay = format_span(max(self._delays_us))
-            self.notes.append(f"{count} sent up to {delay} later, to wait for coins, rights or a lower base fee.")
+            self.notes.append(f"{count} had to wait up to {delay} for coins, permissions or a lower base fee.")
         yield from self._restore_coins()
 
     def _advance(self, until_us: int) -> Iterator[None]:
@@ -208,7 +208,7 @@ class ProtocolSwitch:
         known = set(_list_refusals(self.original.world))
         for reason in _list_refusals(self.simulation.world):
             if reason not in known:
-                self._left_out[f"an event of the scenario ({reason})"] += 1
+                self._left_out[f"a scenario event ({reason})"] += 1
         if self._mining_refusal:
             self.notes.append(
                 f"Mining rewards no longer go to your wallet in this run. {to_sentence(self._mining_refusal)}"

@@ -18,7 +18,7 @@ from chain.units import Hash, TimeUs
 
 MAX_NAMED: Final = 4
 """Later actions that are named one by one."""
-ONLY_HERE: Final = "Only a simulator can undo a payment; a real wallet can only cancel one while it is still pending."
+ONLY_HERE: Final = "Only a simulator can undo a payment. In a real wallet, you can cancel one only while it is pending."
 
 
 class Undoing(NamedTuple):
@@ -113,7 +113,7 @@ def list_left_behind(session: Session, undoing: Undoing, scheduled: int, holders
     if others := [plural(number, noun) for noun, number in counts.items() if number]:
         lines.append(join_parts(others))
     if by_students := len(later) - len(own):
-        lines.append(f"What your students have done since: {plural(by_students, 'action')}")
+        lines.append(f"{plural(by_students, 'later action')} by your students")
     return lines
 
 

@@ -43,7 +43,7 @@ class Permission(NamedTuple):
         if not self.is_revoked:
             return f"You allow {name(self.spender)} to take {self.what}."
         if not any(self.spender):
-            return f"The approval for {self.what} ends."
+            return f"The approval for {self.what} is revoked."
         return f"{name(self.spender)} can no longer take {self.what}."
 
 

@@ -27,7 +27,7 @@ _NOTES: Final[dict[Source, str]] = {
 _MEANINGS: Final[dict[Source, str]] = {
     "genesis": "The account held these coins when the network began.",
     "block reward": "",  # its rule says it
-    "uncle reward": "A block on a losing branch still earns part of the subsidy if a later block names it as an uncle.",
+    "uncle reward": "A block on a losing branch still earns part of the subsidy if it is later included as an uncle.",
     "reward": "The protocol pays this reward on top of the subsidy.",
     "withdrawal": "Stake is returned to its owner some time after it is withdrawn.",
     "set balance": "A test changed the balance directly, without a transaction.",

@@ -19,7 +19,7 @@ from chain.simulation.world import World
 from chain.units import Address, TimeUs
 
 WarningKind = Literal["failure", "loss", "look-alike", "unlimited-approval", "first-payment", "outage"]
-IRREVERSIBLE: Final = "Once it is final, you can normally get it back only from the recipient."
+IRREVERSIBLE: Final = "Once it is final, normally only the recipient can return it."
 """How the data of ``transfer(address,uint256)`` begins; the receiver follows."""
 _TOKEN_APPROVAL: Final = bytes.fromhex("095ea7b3") + bytes(12)
 
@@ -160,7 +160,7 @@ def _iter_lookalikes(
         if other is None:
             continue
         holder = holders.get(candidates[other])
-        model = "another one that you have dealt with" if holder is None else f"that of {holder.name}"
+        model = "another one that you have dealt with" if holder is None else f"the address of {holder.name}"
         details = f"this   {mark_difference(text, other)}", f"other  {mark_difference(other, text)}"
-        sentence = f"This address resembles {model}, but the part in brackets differs."
+        sentence = f"This address resembles {model}, but the part in brackets is different."
         yield SigningWarning("look-alike", sentence, details, lookalikes=(text, other))

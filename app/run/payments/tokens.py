@@ -83,7 +83,7 @@ class Token(NamedTuple):
             raise InvalidInput("amount", text, f"a positive number of {self.unit}")
         fraction = fraction.rstrip("0")
         if len(fraction) > self.decimal_count:
-            most = f"only {plural(self.decimal_count, 'decimal')}" if self.decimal_count else "no decimals"
+            most = f"only {plural(self.decimal_count, 'decimal place')}" if self.decimal_count else "no decimal places"
             raise ChainroomError(f"{self.unit} has {most}.")
         return int(f"0{whole}{fraction.ljust(self.decimal_count, '0')}")
 

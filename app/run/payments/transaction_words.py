@@ -47,8 +47,8 @@ _DEEDS: Final = {
     "payment": ("{who} paid {whom} {coins}", "{whose} payment of {coins} to {whom}"),
     "own payment": ("{who} moved {coins} within one account", "{whose} payment of {coins} to the same account"),
     "cancellation": ("{who} cancelled {whom}", "{whose} attempt to cancel {whom}"),
-    "call": ("{who} called {whom}", "{whose} call of {whom}"),
-    "paid call": ("{who} called {whom} with {coins}", "{whose} call of {whom} with {coins}"),
+    "call": ("{who} called {whom}", "{whose} call to {whom}"),
+    "paid call": ("{who} called {whom} with {coins}", "{whose} call to {whom} with {coins}"),
     "creation": ("{who} deployed {whom}", "{whose} deployment of {whom}"),
     "vote": ("{who} voted for {whom}", "{whose} vote for {whom}"),
     "deposit": ("{who} staked {coins} with {whom}", "{whose} stake of {coins} with {whom}"),
@@ -59,7 +59,7 @@ _DEEDS: Final = {
 _OUTCOMES: Final = {
     "refused": "{deed} was refused",
     "pending": "{deed} is waiting for a block",
-    "queued": "{deed} is held back",
+    "queued": "{deed} is held up",
     "replaced": "{deed} was replaced",
     "expired": "{deed} expired",
     "failed": "{deed} failed",
@@ -206,7 +206,7 @@ def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str
     node = name_own_node(view, is_yours=is_yours)
     if own.block is network.block:
         if own.side is not None:
-            return "Nodes across the split don't have this block."
+            return "Nodes on the other side don't have this block."
         return "It is already final for other nodes." if network.standing == "final" != own.standing else ""
     if own.block is None:
         return f"The main chain has it in block {network.height}, but {node}'s chain doesn't."
@@ -291,10 +291,10 @@ def _describe_hindrance(reason: reasons.Hindrance, world: World) -> str:
     match reason:
         case reasons.BelowBaseFee(fee_cap, base_fee):
             offered, asked = (format_per_gas(price, ledger) for price in (fee_cap, base_fee))
-            return f"It offers at most {offered}, but the base fee is {asked}."
+            return f"Its fee cap is {offered}, but the base fee is {asked}."
         case reasons.TooFewCoins(max_cost, available):
             cost, left = (format_coins(amount, ledger) for amount in (max_cost, available))
-            return f"It may cost {cost}, but the sender has only {left} available."
+            return f"It could cost up to {cost}, but the sender has only {left} available."
         case reasons.EarlierNonce(nonce, awaited, cause):
             if cause is None:
                 return f"It has nonce {nonce} and is waiting for nonce {awaited}, which the node has not received."
@@ -305,39 +305,39 @@ def _describe_hindrance(reason: reasons.Hindrance, world: World) -> str:
         case reasons.Outbid(rank, waiting, blocks):
             if blocks is None:
                 return (
-                    f"It is number {rank} of {waiting} in the queue, and those with higher tips will fill the next "
-                    "blocks."
+                    f"It is number {rank} of {waiting} in the queue, and transactions with higher tips will fill "
+                    "the next blocks."
                 )
             return (
                 f"It is number {rank} of {waiting} in the queue, and higher tips go first. "
-                f"Its turn is {blocks} blocks away."
+                f"Its turn comes in {blocks} blocks."
             )
         case reasons.CrowdedOut(capacity):
             return (
                 f"The mempool is full ({plural(capacity, 'transaction')}), and this one's tip is too low to displace "
-                "any."
+                "any of them."
             )
         case reasons.NotHeld(node):
-            return f"{_name(world, node)} no longer holds it, but other nodes may."
+            return f"{_name(world, node)} has dropped it, but other nodes may still have it."
 
 
 def _describe_course(reason: reasons.UsualCourse, world: World) -> str:
     match reason:
         case reasons.NextBlock(rank, waiting):
             if waiting == 1:
-                return "It is the only pending transaction, and fits into the next block."
-            return f"It is number {rank} of {waiting} in the queue, and fits into the next block."
+                return "It is the only pending transaction and will fit in the next block."
+            return f"It is number {rank} of {waiting} in the queue and fits in the next block."
         case reasons.NotReceived(node):
             return f"{_name(world, node)} has not received it yet."
         case reasons.ManualMining():
             return "It is waiting for someone to mine a block."
         case reasons.Undecided(height):
-            return f"It is in a block at height {height} that the network has not decided on."
+            return f"It is in a block at height {height} that the network has not agreed on yet."
         case reasons.Confirming(confirmations, needed):
             if needed is None:
                 return "No block ever becomes final here."
             if needed > confirmations:
-                return f"It needs {plural(needed - confirmations, 'more block')} to be final."
+                return f"It needs {plural(needed - confirmations, 'more block')} to become final."
             return "It is not final yet."
 
 
@@ -347,7 +347,7 @@ def _describe_ending(reason: reasons.Ending) -> str:
             return to_sentence(message)
         case reasons.Replaced(nonce, rival, height):
             if rival is None:
-                return f"Its nonce, {nonce}, is already used."
+                return f"Its nonce, {nonce}, has already been used."
             if height is None:
                 return f"Transaction {shorten_hash(rival)} has the same nonce, {nonce}, and took its place."
             return f"Transaction {shorten_hash(rival)} has the same nonce, {nonce}, and is in block #{height}."
@@ -361,7 +361,7 @@ def _describe_ending(reason: reasons.Ending) -> str:
 def _describe_outage(reason: reasons.Outage, world: World) -> str:
     match reason:
         case reasons.NodeOff(node):
-            return f"{_name(world, node)} is switched off, so it sends and receives nothing."
+            return f"{_name(world, node)} is switched off, so it can't send or receive anything."
         case reasons.Halted(silence_us):
             return f"There has been no block for {format_span(silence_us // SECOND * SECOND)}."
         case reasons.TooFewValidators(turnout):
@@ -378,7 +378,7 @@ def _describe_side(turnout: reasons.Turnout) -> str:
     if not turnout.holders_present:
         return f"{present}."
     if turnout.needed == 1:
-        return f"{present}, and its blocks count only if its branch wins."
+        return f"{present}, and its blocks will count only if its branch wins."
     return f"{present}, and {name_needed(turnout)} must vote."
 
 

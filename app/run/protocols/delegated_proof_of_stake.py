@@ -47,17 +47,19 @@ def list_changes(world: World, node: int) -> Iterator[NodeChange]:
     def vote(_: str, voter: Address) -> Action:
         approved = get_approved(world, voter)
         if candidate in approved:
-            raise InvalidInput("vote", name, "a node your account does not approve yet")
+            sentence = f"Your account is already voting for {name}."
+            raise InvalidInput("vote", name, "a node your account does not approve yet", sentence=sentence)
         return Vote((*approved, candidate))
 
     def withdraw_vote(_: str, voter: Address) -> Action:
         approved = get_approved(world, voter)
         if candidate not in approved:
-            raise InvalidInput("vote", name, "a node your account approves")
+            sentence = f"Your account is not voting for {name}, so there is no vote to withdraw."
+            raise InvalidInput("vote", name, "a node your account approves", sentence=sentence)
         return Vote(tuple(other for other in approved if other != candidate))
 
-    yield NodeChange("Vote", f"Your account also approves {name}.", build_action=vote)
-    yield NodeChange("Unvote", f"Your account no longer approves {name}.", build_action=withdraw_vote)
+    yield NodeChange("Vote", f"Your account adds a vote for {name}.", build_action=vote)
+    yield NodeChange("Unvote", f"Your account withdraws its vote for {name}.", build_action=withdraw_vote)
     yield NodeChange(
         "Stake",
         "Your votes are weighted by your stake.",
@@ -132,8 +134,8 @@ def _add_slots(board: Board) -> None:
     size = len(state.order) * parameters.repetitions
     node = _get_turn(board, slot)
     left_us = (slot + 1) * parameters.interval - board.at_us
-    numbers = ("a slot lasts", format_span(parameters.interval)), ("slots in a row", parameters.repetitions)
-    value = f"{slot} · {name_node(board.world, node)} may produce"
+    numbers = ("slot length", format_span(parameters.interval)), ("slots in a row", parameters.repetitions)
+    value = f"{slot} · {name_node(board.world, node)} can produce"
     note = format_left(left_us, parameters.interval)
     board.add("slot", value, *numbers, tone="strong", note=note, entity=Entity("node", node))
     position = slot % size + 1
@@ -164,13 +166,13 @@ def _add_votes(board: Board) -> None:
     schedule = board.state.schedule
     parameters = board.rules.parameters
     next_us = schedule.counted_slot * parameters.interval + parameters.election_interval - board.at_us
-    numbers: list[tuple[str, object]] = [("votes are counted in", format_span(max(0, next_us)))]
+    numbers: list[tuple[str, object]] = [("next vote count in", format_span(max(0, next_us)))]
     numbers += [("voters", len(board.state.electorate.ballots)), ("seats", parameters.producers)]
     if coming := schedule.pending or schedule.proposed:
         step = "pending" if schedule.pending else "proposed"
         numbers.append((f"{step} schedule", board.list_nodes(map(board.get_node, coming))))
     value = f"{len(schedule.producers)} of {plural(len(board.rules.keyring.validators), 'candidate')}"
-    board.add("elected", value, *numbers, note="a new schedule waits" if coming else "")
+    board.add("elected", value, *numbers, note="new schedule coming" if coming else "")
 
 
 def _draw_rounds(board: Board) -> None:
@@ -202,14 +204,16 @@ def _build_turn(board: Board, slots: range, blocks: list[BlockRecord], now: int)
     entity = Entity("block", blocks[-1].hash) if blocks else Entity("node", node)
     where = f"slot {slots[0]}" if len(slots) == 1 else f"slots {slots[0]} to {slots[-1]}"
     if slots[0] > now:
-        return GridCell(f"{name}·", "muted", f"{name} will have {where}.", entity)
+        return GridCell(f"{name}·", "muted", f"{name} is scheduled for {where}.", entity)
     if board.branch and slots[-1] < board.branch[0].state.slot:
-        return GridCell(f"{name} ", "muted", f"{where} of {name}: too old to show.", entity)
+        return GridCell(f"{name} ", "muted", f"{name}'s turn in {where} is too old to show.", entity)
     if len(blocks) == len(slots) or (blocks and len(blocks) >= due and slots[-1] >= now):
         words = f"{name} made {plural(len(blocks), 'block')} in {where}, up to #{blocks[-1].height}."
         return GridCell(f"{name}■", "good", words, entity)
     if slots[-1] >= now:
-        return GridCell(f"{name}◌", "pending", f"{name} may produce in {where}: {len(blocks)} so far.", entity)
+        return GridCell(
+            f"{name}◌", "pending", f"{name} has {where} and has made {plural(len(blocks), 'block')} so far.", entity
+        )
     if blocks:
         return GridCell(f"{name}◇", "warning", f"{name} made {len(blocks)} of {len(slots)} blocks in {where}.", entity)
     return GridCell(f"{name}✕", "bad", f"{name} made no block in {where}.", entity)
@@ -266,11 +270,11 @@ BITSHARES: Final = Presentation(
         progress=("proposed", "irreversible"),
     ),
     suits=("open networks", "It suits open networks such as EOS, where a few elected producers make the blocks."),
-    summary="rules of BitShares",
+    summary="BitShares rules",
     role="candidate",
     producer="producer",
     seal="signed by the scheduled producer",
-    joining="The faucet stakes for {name} as of the next vote count.",
+    joining="The faucet stakes for {name}, effective at the next vote count.",
     leaving="{name} gets its stake back at the next vote count.",
     unpunished="there is no penalty unless voters elect others.",
     describe_weight=lambda record: (
@@ -290,18 +294,18 @@ The schedule gives each slot to one of the elected producers. Under EOS rules th
 BitShares rules it is shuffled after each round.
 
 final: consensus/finality
-A convention, not a guarantee: 70 % of the producers have built on it, but a producer that switches branches counts on
-both. After a partition heals, the block can still be undone.
+This finality is a convention, not a guarantee. 70 % of the producers have built on the block, but a producer that
+switches branches is counted on both. After a partition heals, the block can still be undone.
 
 not final: consensus/finality
-Final by depth once 70 % of the producers have built on it.
+The block becomes final once 70 % of the producers have built on it.
 
 slot: dpos/slot
 Time is divided into slots. In each round, every producer has one or more consecutive slots. If a producer is offline,
 its slots stay empty.
 
 missed: dpos/slot
-Slots without a block since genesis.
+The number of empty slots since genesis.
 
 irreversible: consensus/finality
 70 % of the producers have built on this block. A producer that switches branches is counted on both, so a partition can
@@ -309,7 +313,7 @@ still undo it.
 
 elected: dpos/producer
 Accounts with stake approve candidates. The candidates approved by the most stake produce the blocks. Under EOS rules, a
-vote that would leave fewer producers changes nothing.
+vote that would reduce the number of producers has no effect.
 
 members: dpos/producer
 An elected producer keeps its seat until the votes change, however many slots it misses.
@@ -317,15 +321,16 @@ An elected producer keeps its seat until the votes change, however many slots it
 )
 EOS: Final = replace(
     BITSHARES,
-    summary="rules of EOS",
+    summary="EOS rules",
     final=("irreversible", "irreversible"),
     texts=f"""{BITSHARES.texts}
 final: consensus/finality
 More than two thirds of the producers have seen this block proposed as irreversible. No other branch can become
-irreversible while fewer than a third of them lie.
+irreversible as long as fewer than a third of them are dishonest.
 
 not final: consensus/finality
-Not irreversible yet: two thirds of the producers must confirm it, and then two thirds must build on that.
+The block is not irreversible yet. Two thirds of the producers must confirm it, and then two thirds must build on those
+confirmations.
 
 irreversible: consensus/finality
 Each block states how many earlier blocks its producer confirms. A block confirmed by more than two thirds of the

@@ -95,7 +95,7 @@ class EventLog:
             if undone.is_kept and find_final_conflict(world, record.published_us, range(world.node_count)) is None:
                 return  # the heaviest branch is final for nobody: a pile of proposals, or a side without the quorum
             self._undone.add((undone.first, undone.is_kept))
-            text = describe_undone(world, undone) + (", not for others" if undone.is_kept else ", then undone")
+            text = describe_undone(world, undone) + (", but not for others" if undone.is_kept else ", then undone")
             block = undone.final.hash
             why = get_promise(world).keeps
             time_us = record.published_us
@@ -128,7 +128,7 @@ def find_events(world: World, record: BlockRecord) -> Iterator[MemberEvent]:
         text = f"{name_maker(world, record)} signed two blocks for one turn"
         why = (
             "The node signed two headers for one turn. Press enter to open the second one. "
-            f"The fork choice keeps one, and {presentation.unpunished}"
+            f"The fork choice rule keeps one of them, and {presentation.unpunished}"
         )
         yield MemberEvent(record.published_us, "signed twice", text, node=record.origin, block=record.hash, why=why)
 

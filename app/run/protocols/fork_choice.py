@@ -24,7 +24,7 @@ def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
     numbers: tuple[tuple[str, str], ...] = (
         ("its head", f"{name_block(world, head, at_us)} {shorten_hash(head.hash)}"),
         presentation.describe_weight(head),
-        ("final for it", f"#{get_node_finalized(world, node, at_us).height} {get_promise(world).word}".strip()),
+        ("its final block", f"#{get_node_finalized(world, node, at_us).height} {get_promise(world).word}".strip()),
     )
     if not world.network.links.is_online(node, at_us):
         text = (
@@ -35,7 +35,7 @@ def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
     _, text = presentation.explained["head"]
     agent = world.consensus.agents.get(NodeId(node))
     if isinstance(agent, Byzantine) and node in list_dishonest(world, at_us):
-        text = f"“!” means that it cheats or has cheated: it {agent.summary}. {text}"
+        text = f"“!” marks a node that is cheating or has cheated. This one {agent.summary}. {text}"
     if head is not best:
         known_us = int(best.known_us[node])
         numbers += (
@@ -43,5 +43,5 @@ def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
         )
         if known_us > at_us:
             numbers += (("reaches this node in", format_span(known_us - at_us)),)
-        text += " The block that others follow has not arrived yet, or this node lacks the votes that favour it."
+        text += " The block that others follow has not arrived yet, or this node hasn't received the votes for it."
     return Explanation(f"{name} follows {name_block(world, head, at_us)}", "consensus/fork-choice", numbers, text)

@@ -41,12 +41,12 @@ def draw(board: Board) -> None:
     since_us = max(0, board.at_us - state.time_us) + state.free_us
     step_us = parameters.step_us
     steps = (2 if board.rules.counts_uncles(state) else 1) - since_us // step_us
-    numbers = ("parent's difficulty", format_hashes(state.difficulty)), ("a step of time", format_span(step_us))
+    numbers = ("parent's difficulty", format_hashes(state.difficulty)), ("time step", format_span(step_us))
     note = f"next in {format_span(step_us - since_us % step_us)}"
     board.add("step", f"{steps:+d}/2048", *numbers, note=note)
     waiting = len(choose_uncles(board.view, board.head))
     named = sum(map(len, state.uncles))
-    board.add("uncles", f"{waiting} to be named next", note=f"{named} named lately")
+    board.add("uncles", f"{waiting} to be included", note=f"{named} recently")
     board.add("total work", format_hashes(state.total_difficulty), ("fork choice", parameters.fork_choice))
     draw_race(board, {uncle.hash: record.height for record in board.branch for uncle in get_uncles(record)})
 
@@ -65,9 +65,9 @@ PRESENTATION = Presentation(
         "It suits open networks whose miners find a block every few seconds, as Ethereum's did until 2022.",
     ),
     summary="stale blocks count as uncles",
-    beginning="The miners are looking for the first block.",
+    beginning="The miners are working on the first block.",
     seal="the hash meets the difficulty; uncles are not checked",
-    nonce="found by trying",
+    nonce="found by guessing",
     get_work=lambda state: state.difficulty,
     get_target=lambda rules, state: rules.get_ground_target(state.difficulty),
     describe_weight=lambda record: ("total difficulty", format_hashes(record.state.total_difficulty)),
@@ -76,27 +76,30 @@ PRESENTATION = Presentation(
     draw=draw,
     texts=f"""{TEXTS}
 head: consensus/fork-choice
-Starting at genesis, a node repeatedly selects the child whose subtree has the most work, stale blocks included.
+Starting at genesis, a node repeatedly selects the child whose subtree has the most work, including stale blocks.
 
 proposer: ghost/work
 The first miner to find a valid nonce. Each miner finds blocks in proportion to its share of the hash rate.
 
 final: consensus/finality
-A convention, not a guarantee: a subtree with more work, stale blocks included, would still undo it.
+This finality is a convention, not a guarantee. A subtree with more work, including stale blocks, would still undo the
+block.
 
 not final: consensus/finality
-Final by depth once enough blocks have been built on it. Each new block makes this one harder to undo.
+A block becomes final once enough blocks have been built on it. Each new block makes it harder to undo.
 
 step: ghost/difficulty
-The difficulty is derived from the parent's and the time since then. Difficulty rises by 1/2048 if the block arrives
-quickly, and falls by the same amount for each further time step. If the parent has uncles, difficulty rises by one more
-step, so that stale blocks do not make mining easier.
+A block's difficulty depends on its parent's difficulty and the time between the two blocks. It rises by 1/2048 if the
+block arrives quickly, and falls by the same amount for each further time step. If the parent has uncles, it rises by
+one more step, so that stale blocks do not make mining easier.
 
 uncles: ghost/uncle-generation
-A block may name two stale blocks as uncles. Each uncle must be 1 to 6 generations older, and the child of an ancestor.
-An uncle's miner gets (8 − k)/8 of the subsidy after k generations. The miner that names the uncle gets 1/32.
+A block can include up to two stale blocks as uncles. Each uncle must be 1 to 6 generations older, and the child of an
+ancestor. An uncle's miner gets (8 − k)/8 of the subsidy after k generations. The miner that includes the uncle gets
+1/32.
 
 total work: consensus/fork-choice
-The work of the branch. When a node chooses its head, stale blocks count too: they secure the branch they build on.
+The total work on this branch. When a node chooses its head, stale blocks count too, because they secure the branch they
+build on.
 """,
 )

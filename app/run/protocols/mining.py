@@ -29,10 +29,10 @@ expected wait stays the same. This wait is the expected number of hashes divided
 
 difficulty: proof-of-work/bits
 How many hashes it takes on average to find a block. 1 TH is a million million hashes, and 1 PH a thousand times more.
-The chain, not the miner, sets this number: a block that claims a different difficulty is invalid.
+The protocol sets this number, not the miner, so a block that claims a different difficulty is invalid.
 
 hash rate: proof-of-work/target
-The hash rate of all running miners together.
+The combined hash rate of all running miners.
 
 stale: consensus/fork-choice
 Valid blocks that are not on this branch. Their miners get no block reward.
@@ -78,7 +78,7 @@ def add_next_block(board: Board, work: int) -> None:
     else:
         value = "never"
         note = "no miner is running"
-    numbers = ("expected hashes", format_count(work)), ("the chain aims at", format_span(parameters.interval))
+    numbers = ("expected hashes", format_count(work)), ("target interval", format_span(parameters.interval))
     board.add("next block", value, *numbers, tone="pending", note=note)
     board.add("difficulty", f"{format_hashes(work)} expected", numbers[0], note=plural(len(rates), "miner"))
 
@@ -138,12 +138,12 @@ def _draw_grid(board: Board, aside: list[BlockRecord], uncles: dict[bytes, int])
         who = f"{name_maker(board.world, record)} found block #{record.height}"
         entity = Entity("block", record.hash)
         if record.index not in stale:
-            return GridCell("■", "good", f"{who}; it is part of this chain.", entity)
+            return GridCell("■", "good", f"{who}, which is part of this chain.", entity)
         if record.hash in uncles:
             return GridCell(
-                "◇", "accent", f"{who}; it went stale, and #{uncles[record.hash]} names it as an uncle.", entity
+                "◇", "accent", f"{who}, which went stale and is an uncle of #{uncles[record.hash]}.", entity
             )
-        return GridCell("□", "stale", f"{who}; it is not part of this chain.", entity)
+        return GridCell("□", "stale", f"{who}, which is not part of this chain.", entity)
 
     def build_cells(node: int) -> list[GridCell]:
         return [build_spot(record) if record.origin == node else NOTHING for record in shown]
@@ -152,7 +152,7 @@ def _draw_grid(board: Board, aside: list[BlockRecord], uncles: dict[bytes, int])
     uncle_legend = "  ◇ uncle" if uncles else ""
     legend = f"■ on the branch  □ stale{uncle_legend}  one column per block: last digit of its height"
     headings = [str(record.height % 10) for record in shown]
-    title = "The race: who found the last blocks"
+    title = "The race: who found the latest blocks"
     board.draw(
         "consensus/fork-choice", title, order, build_cells, legend=legend, headings=headings, is_newest_last=True
     )

@@ -41,7 +41,7 @@ def describe_prospects(world: World, node: int, at_us: TimeUs) -> str:
     if not rate:
         return f"{name} has no hash rate, so it finds no blocks by itself."
     work = _compute_next_work(world, node, at_us)
-    wait = f": {format_span(work * SECOND // rate)} per block on average" if work else ""
+    wait = f" and averages a block every {format_span(work * SECOND // rate)}" if work else ""
     whole = "hash rate" if len(online) == world.node_count else "running hash rate"
     return f"{name} has {_format_share(rate, _sum_rates(world, online, at_us))} of the {whole}{wait}."
 

@@ -38,7 +38,7 @@ final: consensus/finality
 It stays final as long as the protocol's assumptions hold.
 
 not final: consensus/finality
-Not final yet.
+The block is not final yet.
 
 members: consensus/fork-choice
 The block this node builds on, and the last one it considers final.
@@ -249,7 +249,7 @@ def _present_file(name: str) -> Presentation:
         suits=("your own", f"This protocol is defined in your file {name}."),
         texts=FILE_TEXTS,
         final=("as declared", "declared final"),
-        beginning="There is no block yet.",
+        beginning="There are no blocks yet.",
         nonce="up to the protocol",
         is_compared=True,
         describe_weight=lambda record: ("weight", str(record.weight)),

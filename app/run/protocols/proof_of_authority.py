@@ -54,7 +54,7 @@ def list_changes(world: World, node: int) -> Iterator[NodeChange]:
     stop = [c.WithdrawProposal(signer, node) for signer in signers]
     yield NodeChange("Vote in", f"From now on, every signer votes to make {name} a signer.", add)
     yield NodeChange("Vote out", f"From now on, every signer votes to drop {name} as a signer.", drop)
-    yield NodeChange("Withdraw votes", f"The signers stop voting on {name}; votes already cast remain.", stop)
+    yield NodeChange("Withdraw votes", f"The signers stop voting on {name}. Votes already cast still count.", stop)
 
 
 def draw_clique(board: Board) -> None:
@@ -71,7 +71,7 @@ def draw_clique(board: Board) -> None:
         value += ", but signed recently"
     value += f" · in {format_span(wait_us)}" if wait_us > 0 else " · due now"
     wiggle = f"{plural(len(snapshot.signers), 'signer')} × {format_span(parameters.wiggle)}"
-    numbers = ("period", format_span(parameters.interval)), ("out of turn waits up to", wiggle)
+    numbers = ("period", format_span(parameters.interval)), ("longest out-of-turn wait", wiggle)
     board.add("in turn", value, *numbers, tone="strong" if may_sign else "warning", entity=Entity("node", node))
     _add_signers(board, nodes)
     in_turn = [record for record in board.branch if record.state.turn == 0]
@@ -162,7 +162,7 @@ def _draw_signatures(board: Board, nodes: dict[Address, int], next_node: int) ->
     signers = {nodes[signer] for signer in board.state.snapshot.signers} | {int(record.origin) for record in shown}
     legend = "■ in turn, difficulty 2  □ out of turn, 1  + votes to add  ✖ to drop  ▸ in turn next"
     headings = [str(record.height % 10) for record in shown]
-    title = "Who signed the last blocks"
+    title = "Who signed the latest blocks"
     board.draw(
         "clique/difficulty",
         title,
@@ -186,16 +186,16 @@ def draw_aura(board: Board) -> None:
     step = board.at_us // rules.interval_us
     node = board.get_node(rules.get_primary(step))
     left_us = (step + 1) * rules.interval_us - board.at_us
-    length = ("a step lasts", format_span(rules.interval_us))
+    length = ("step length", format_span(rules.interval_us))
     note = format_left(left_us, rules.interval_us)
-    value = f"{step} · {name_node(board.world, node)} may propose"
+    value = f"{step} · {name_node(board.world, node)} can propose"
     entity = Entity("node", node)
     board.add("step", value, length, tone="strong", note=note, entity=entity, text="proposer")
     coming = [board.get_node(rules.get_primary(step + ahead)) for ahead in range(1, 5)]
     board.add("next", board.list_nodes(coming), tone="muted", text="proposer")
     score = _format_score(board.head)
     empty = plural(max(0, state.step - board.head.height), "step")
-    board.add("score", score, ("step of the head", state.step), note=f"{empty} empty")
+    board.add("score", score, ("head's step", state.step), note=f"{empty} empty")
     signers = [record.block.header.proposer for record in board.branch]
     unfinal = count_unfinal(reversed(signers), len(validators), rules.is_two_thirds) or 0
     builders = len(set(signers[len(signers) - unfinal :]))
@@ -242,7 +242,7 @@ def _draw_steps(board: Board, step: int) -> None:
             words = f"{name} proposed #{record.height} in its step {shown_step}."
             return GridCell("■", "good", words, Entity("block", record.hash))
         if shown_step == step:
-            return GridCell("◌", "pending", f"{name} may propose now, in step {shown_step}.")
+            return GridCell("◌", "pending", f"{name} can propose now, in step {shown_step}.")
         return GridCell("✕", "bad", f"{name} has no block for step {shown_step} on this branch.")
 
     def build_cells(node: int) -> list[GridCell]:
@@ -277,7 +277,7 @@ AURA: Final = Presentation(
     short="PoA",
     brief="a few named signers take turns",
     rank=6,
-    clock_rule=ClockRule("Real Clique and Aura nodes accept no block before its time"),
+    clock_rule=ClockRule("Real Clique and Aura nodes don't accept blocks from the future"),
     wording=Wording(made="sealed", turn=("in turn",), progress=("in turn",)),
     suits=(
         "private networks",
@@ -285,28 +285,29 @@ AURA: Final = Presentation(
     ),
     summary="Aura",
     role="signer",
-    seal="signed by a signer that may sign at this step or height",
+    seal="signed by a signer authorised for this step or height",
     unpunished="there is no penalty.",
-    describe_weight=lambda record: ("score of its branch", _format_score(record)),
+    describe_weight=lambda record: ("branch score", _format_score(record)),
     draw=draw_aura,
     has_fixed_coinbase=True,
     texts="""
 head: consensus/fork-choice
-A node builds on the known branch with the highest score: the longest one or, of equally long branches, the one whose
-last step came first.
+A node builds on the known branch with the highest score, which is the longest one. In a tie, the branch whose last step
+came first wins.
 
 proposer: aura/primary
 Time is divided into steps, and the signers take turns. If a signer is offline, its step stays empty.
 
 final: consensus/finality
-A convention, not a guarantee: a majority of the signers, or a partition that heals, would still undo it. There is
-no slashing.
+This finality is a convention, not a guarantee. A majority of the signers could still undo the block, and so could the
+healing of a partition. There is no slashing.
 
 not final: consensus/finality
-Final by depth once enough signers have built on it.
+The block becomes final once enough signers have built on it.
 
 score: aura/score
-Each block adds 2^128 − 1 to the score of its branch, less the steps left empty before it. So the longest branch wins.
+Each block adds 2^128 − 1 to the score of its branch, minus the number of empty steps before it. As a result, the
+longest branch wins.
 
 built on: consensus/finality
 A block is final once more than half of the signers (or two thirds, if the scenario says so) have signed it or a block
@@ -336,19 +337,20 @@ proposer: clique/signer
 The signers take turns by block height. If the signer in turn is offline, another one signs after a random delay.
 
 in turn: clique/difficulty
-The signer in turn may sign once the period is over, with difficulty 2. The others wait for a short random delay and
-sign with difficulty 1. So the chain continues if a signer is offline, and blocks signed in turn weigh more.
+The signer in turn can sign as soon as the period is over, with difficulty 2. The others wait for a short random delay
+and sign with difficulty 1. This keeps the chain going if a signer is offline, and gives more weight to blocks signed in
+turn.
 
 signers: clique/signer
-Only an authorized signer may make a block. Signers use their blocks to vote on adding or removing other signers.
+Only authorised signers can make blocks. Signers use their blocks to vote on adding or removing other signers.
 
 recents: clique/recently-signed
-Of floor(N/2) + 1 consecutive blocks, a signer may sign only one. So a minority soon runs out of signers.
+A signer can sign only one of any floor(N/2) + 1 consecutive blocks, so a minority soon runs out of eligible signers.
 
 votes: clique/vote
-A signer votes in the blocks it signs: the nonce says whether to add or drop, the beneficiary says whom. A vote passes
-with more than half of the signers and takes effect in the next block.
-On the Consensus page, select a node and press {name_key("consensus.change")} to let the signers vote.
+A signer votes in the blocks it signs. The beneficiary field identifies the candidate, and the nonce says whether to add
+or drop it. A vote passes with more than half of the signers and takes effect in the next block. On the Consensus page,
+select a node and press {name_key("consensus.change")} to start a vote.
 
 checkpoint: clique/checkpoint-signers
 At regular intervals, a block lists all signers and clears the pending votes, so that a node can sync from there

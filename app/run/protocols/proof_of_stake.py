@@ -46,12 +46,12 @@ STANDINGS: Final[dict[str, tuple[str, Tone]]] = {
 }
 """Validator statuses: label and tone."""
 EVENTS: Final[dict[str, tuple[EventKind, str]]] = {
-    "slashed": ("slashed", "was slashed: it contradicted itself, must leave, and will lose about {} coins"),
-    "active": ("joined", "is a validator now"),
+    "slashed": ("slashed", "was slashed for contradicting itself: it must leave and will lose about {} coins"),
+    "active": ("joined", "is now a validator"),
     "leaving": ("leaving", "is in the exit queue"),
     "left": ("left", "has left"),
-    "entering": ("queued", "waits to become a validator"),
-    "queued": ("queued", "waits to become a validator"),
+    "entering": ("queued", "is queued to be a validator"),
+    "queued": ("queued", "is queued to be a validator"),
 }
 """The event when a validator reaches a status."""
 
@@ -195,8 +195,8 @@ def _add_slot(board: Board, at: _Epoch) -> None:
     rules = board.rules
     left_us = rules.get_start_us(at.slot + 1) - board.at_us
     value = f"{at.slot} · {at.slot - at.first + 1} of {at.slots} in epoch {at.number}"
-    due = ("votes are due", f"{format_span(rules.due_us)} into it")
-    length = ("a slot lasts", format_span(rules.interval_us))
+    due = ("votes due after", format_span(rules.due_us))
+    length = ("slot length", format_span(rules.interval_us))
     board.add("slot", value, length, due, tone="strong", note=format_left(left_us, rules.interval_us))
     made = at.blocks[at.slot]
     node = int(made[0].origin) if made else at.get_proposer(at.slot)
@@ -270,7 +270,7 @@ def _add_registry(board: Board, at: _Epoch) -> None:
         max((validator.effective_balance for validator in validators), default=0), constants
     )
     tone: Tone = "attack" if slashed else "good"
-    board.add("slashed", at.list_nodes(slashed), ("first fine at most", format_stake(fine, 3)), tone=tone)
+    board.add("slashed", at.list_nodes(slashed), ("maximum first fine", format_stake(fine, 3)), tone=tone)
 
 
 def _draw_slots(board: Board, at: _Epoch) -> None:
@@ -311,7 +311,7 @@ def _build_proposal(at: _Epoch, slot: int) -> GridCell:
         text = f"{name} proposed #{first.height} in slot {slot}."
         if len(makers) > 1:  # branches of other epochs draw other proposers
             others = at.board.list_nodes(node for node in makers if node != first.origin)
-            return GridCell(f"{name}◆", "warning", f"{text} On another branch it was the turn of {others}.", entity)
+            return GridCell(f"{name}◆", "warning", f"{text} On another branch, this slot belonged to {others}.", entity)
         return GridCell(f"{name}■", "good", text, entity)
     node = at.get_proposer(slot)
     name = at.board.list_nodes([node])
@@ -346,8 +346,8 @@ def _describe_vote(board: Board, at: _Epoch, name: str, record: MessageRecord) -
     vote = record.message.vote
     head = board.world.tree.get(vote.head)
     delay = format_span(board.get_heard_us(record) - board.rules.get_start_us(vote.slot))
-    said = f"{name} voted for head {describe_block(head) if head else '(unknown)'}, link epoch {vote.source.epoch} → "
-    said += f"{vote.target.epoch}; heard {delay} into the slot."
+    said = f"{name} voted for head {describe_block(head) if head else '(unknown)'} and epochs {vote.source.epoch} → "
+    said += f"{vote.target.epoch}. The vote arrived {delay} into the slot."
     if vote.target.block != at.state.get_root(at.first):
         return f"{name}◆", "warning", f"{said} This branch has a different target."
     if vote.head != at.state.get_root(vote.slot):
@@ -367,7 +367,7 @@ PRESENTATION = Presentation(
     ),
     suits=("open networks", "It suits open networks such as Ethereum, which anyone can join with a deposit."),
     summary="Gasper",
-    seal="slot, proposer and signature; attestations as far as headers carry them",
+    seal="slot, proposer and signature, plus any attestations in the headers",
     joining="The faucet stakes for {name}. New validators wait in a queue.",
     leaving="{name} joins the exit queue and leaves when its turn comes.",
     is_compared=True,
@@ -387,44 +387,44 @@ Starting at the justified checkpoint, a node repeatedly selects the child with t
 the latest vote of each validator. A block that arrives on time in its slot gets a boost.
 
 proposer: proof-of-stake/proposer
-Drawn from all validators by stake for each slot. Earlier proposers each add to the randomness (RANDAO). None can
-choose its contribution, but one can bias the draw by withholding its block, at the cost of the block's reward.
+Each slot's proposer is drawn at random, weighted by stake. Every proposer adds to the randomness (RANDAO). It can't
+choose its contribution, but it can bias the draw by withholding its block and giving up the reward.
 
 final: consensus/finality
 Two thirds of the stake voted for it twice in a row. To undo the block, a third of all stake must sign conflicting votes
-and be slashed. One exception: in a partition that outlasts the inactivity leak, both sides can finalize without
+and be slashed. The exception is a partition that outlasts the inactivity leak: both sides can then finalise without
 slashing.
 
 not final: consensus/finality
-Not final yet: two thirds of the stake must justify its checkpoint, and then the next one.
+To make it final, two thirds of the stake must justify its checkpoint and then the next one.
 
 slot: proof-of-stake/slot
-Time is divided into slots. In each slot, one validator may propose a block and a committee votes. In each epoch, every
+Time is divided into slots. In each slot, one validator can propose a block and a committee votes. In each epoch, every
 validator votes once.
 
 committee: proof-of-stake/attestation
-The committee of a slot votes for the head it sees and for the checkpoints to link. Votes are signed messages; once a
-later block includes them, they count towards finality.
+The committee of a slot votes for the head it sees and for the checkpoints to link. Votes are signed messages, which
+count towards finality once a later block includes them.
 
 checkpoint: consensus/finality
 A checkpoint is the first block of an epoch. Votes from two thirds of the stake justify it. A checkpoint is final when
 the next checkpoint is justified from it.
 
 participation: proof-of-stake/attestation
-The stake whose votes for the right target are in blocks of this branch. It takes two thirds of the stake to justify a
-checkpoint. With less, nothing becomes final, and after a few epochs the inactivity leak begins.
+The share of the stake whose votes for the correct target are included in this branch. It takes two thirds of the stake
+to justify a checkpoint. With less, nothing becomes final, and after a few epochs the inactivity leak begins.
 
 leak: proof-of-stake/attestation
-If nothing has become final for too long, validators that do not vote lose stake, more with every epoch, until those who
-vote hold two thirds again. Meanwhile, votes earn no rewards.
+If nothing has become final for too long, validators that do not vote lose more stake with every epoch, until the voting
+validators hold two thirds again. Meanwhile, votes earn no rewards.
 
 queue: proof-of-stake/exit
-Only a few validators may enter and leave per epoch, so that the set changes slowly. The others wait in a queue.
+Only a few validators can enter or leave per epoch, so that the set changes slowly. The others wait in a queue.
 
 slashed: proof-of-stake/slashing
 A validator is slashed for proposing twice in a slot, voting twice for an epoch, or surrounding one of its own votes, as
-soon as a block includes both signatures. The validator pays a penalty at once, pays another in proportion to the stake
-slashed around that time, and is removed.
+soon as a block includes both signatures. The validator pays one penalty immediately and another in proportion to the
+stake slashed around that time, and is removed.
 
 members: proof-of-stake/exit
 A validator's weight is its effective balance. A validator earns rewards by voting on time for the correct source,

@@ -43,8 +43,8 @@ def _add_retarget(board: Board) -> None:
         "retarget",
         f"{done} of {window} {get_bar(done / window, 8)}",
         ("window", plural(window, "block")),
-        ("took so far", format_span(elapsed_us)),
-        ("should have taken", format_span(max(0, done - state.free_blocks) * interval)),
+        ("time so far", format_span(elapsed_us)),
+        ("expected time", format_span(max(0, done - state.free_blocks) * interval)),
         note=f"×{factor:.2f} at this pace",
     )
 
@@ -67,13 +67,13 @@ PRESENTATION = Presentation(
     clock_rule=ClockRule("Bitcoin rejects blocks over 2 hours ahead of a node's clock", 2 * HOUR, ACCEPTS_EARLY_BLOCKS),
     wording=Wording(made="mined", turn=("next block",)),
     suits=("open networks", "It suits open networks such as Bitcoin, which anyone can join by mining."),
-    beginning="The miners are looking for the first block.",
-    seal="the hash meets the target, the difficulty follows from the headers",
-    nonce="found by trying",
+    beginning="The miners are working on the first block.",
+    seal="the hash meets the target, and the difficulty matches the headers",
+    nonce="found by guessing",
     is_compared=True,
     get_work=lambda state: compute_work(decode_compact(state.bits)),
     get_target=lambda rules, state: rules.get_ground_target(state.bits),
-    describe_weight=lambda record: ("work of its branch", format_hashes(record.state.total_work)),
+    describe_weight=lambda record: ("branch work", format_hashes(record.state.total_work)),
     describe_cost=describe_cost,
     list_block_values=lambda _, record: [(NamedValue("bits", "bits", f"{record.state.bits:08x}"), None)],
     find_events=find_events,
@@ -84,25 +84,25 @@ A node builds on the known branch with the most work. In a tie, the node keeps t
 
 proposer: proof-of-work/target
 The first miner to find a valid nonce. Each miner finds blocks in proportion to its share of the hash rate, but the next
-one cannot be predicted.
+winner can't be predicted.
 
 final: consensus/finality
-A miner who wants to change it must redo this block and every later one, faster than all others together. With a
-tenth of the computing power, the miner succeeds once in 1700 attempts after six blocks.
+A miner who wants to change it must redo this block and every later one, faster than all other miners combined. After
+six blocks, a miner with a tenth of the computing power succeeds once in 1700 attempts.
 
 not final: consensus/finality
-Final by depth once enough blocks have been built on it. Each new block makes this one harder to undo. In Bitcoin, a
-block takes about ten minutes, so many shops ask for one block if the amount is small, and for six if it is large.
+A block becomes final once enough blocks have been built on it. Each new block makes it harder to undo. In Bitcoin, a
+block takes about ten minutes, so many shops wait for one block for small amounts and six for large ones.
 
 target: proof-of-work/target
-Read as a number, a block's hash must not be above the target, so it begins with at least as many zeros. To save time,
-the simulator searches for the nonce with an easier target; the waiting times are unaffected.
+Read as a number, a block's hash must not exceed the target, so it has at least as many leading zeros. To save time, the
+simulator searches for the nonce with an easier target; the waiting times are unaffected.
 
 retarget: proof-of-work/bits
-After a set number of blocks, the target is adjusted to the time they took, at most by a factor of four, so that blocks
-keep coming at the same pace. Blocks mined on request take no work and don't raise the difficulty.
+After a set number of blocks, the target is adjusted by up to a factor of four, based on how long they took. This keeps
+blocks coming at a steady pace. Blocks mined on request take no work and don't raise the difficulty.
 
 no retarget: proof-of-work/bits
-This scenario keeps the difficulty as it is.
+The difficulty never changes in this scenario.
 """,
 )

@@ -116,7 +116,7 @@ def draw(board: Board) -> None:
     value = f"term {at.term}"
     if at.messages:
         value += f": {board.list_nodes(at.asked)} asked · {plural(len(at.voters), 'vote')} given"
-    numbers = ("voters", board.list_nodes(at.voters)), ("needed", f"{rules.majority}, the candidate included")
+    numbers = ("voters", board.list_nodes(at.voters)), ("needed", f"{rules.majority}, including the candidate")
     beat = ("heartbeat", format_span(parameters.heartbeat))
     timeout = format_span(parameters.election_timeout)
     board.add("election", value, *numbers, beat, note=f"timeout {timeout}")
@@ -153,7 +153,7 @@ def _draw_logs(board: Board, entries: list[BlockRecord], leader: int) -> None:
     legend = "✔ committed  ■ written  ◌ not yet  ▸ leader  one column per entry: last digit of its index"
     board.draw(
         "raft/term",
-        "The log of each node",
+        "Each node's log",
         range(board.world.node_count),
         build_cells,
         legend=legend,
@@ -211,7 +211,7 @@ PRESENTATION: Final = Presentation(
     describe_weight=lambda record: ("term, index", f"{record.state.term}, {record.state.index}"),
     describe_cost=_describe_majority,
     find_events=lambda _world, parent, record: (
-        [ProtocolEvent(int(record.origin), "leader", f"leads, in term {record.state.term}")]
+        [ProtocolEvent(int(record.origin), "leader", f"is the leader in term {record.state.term}")]
         if parent.state.term != record.state.term
         else []
     ),
@@ -225,30 +225,31 @@ proposer: raft/leader
 The leader proposes every block, until a majority elects another one.
 
 final: consensus/finality
-A majority has stored it, or a later entry, in that entry's own term, so crashes cannot undo it. Raft does not tolerate
-Byzantine faults: one dishonest leader could undo the entry.
+A majority stored this entry or a later one during the term in which it was written, so crashes can't undo it. Raft does
+not tolerate Byzantine faults: one dishonest leader could undo the entry.
 
 not final: consensus/finality
-Not committed yet: a majority must first store it, or a later entry, in that entry's own term.
+This entry is not committed yet. A majority must first store it, or a later entry, during the term in which that entry
+was written.
 
 leader: raft/leader
 Each term has one leader, which orders the blocks and sends heartbeats. A member that hears no heartbeat within the
-election timeout asks for votes in a new term; a majority makes it the leader.
+election timeout asks for votes in a new term, and becomes the leader if it wins a majority.
 
 log: raft/term
-The chain is the log, and each block is an entry. An entry from the leader's own term is committed, and final, once a
-majority has stored it, as are all earlier entries. Until then, another leader may replace the entry.
+The chain is the log, and each block is an entry. Once a majority has stored an entry from the leader's own term, that
+entry and all earlier ones are committed and final. Until then, another leader may replace the entry.
 
 running: raft/leader
 A majority of the members must be running and able to reach each other. Raft tolerates crashes and partitions, but not
 dishonest members.
 
 election: raft/term
-A follower waits for one to two election timeouts, drawn at random, so that two rarely ask at once. A member votes once
-per term, and only for a log that is at least as up to date as its own.
+A follower waits for a random time of one to two election timeouts, so two followers rarely start an election together.
+A member votes once per term, and only for a log that is at least as up to date as its own.
 
 members: raft/leader
-The leader tracks how far each log agrees with its own: the match index. An entry from the leader's term is committed
-once a majority has stored it.
+The leader tracks each member's match index, which shows how far that member's log agrees with its own. An entry from
+the leader's term is committed once a majority has stored it.
 """,
 )

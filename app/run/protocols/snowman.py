@@ -79,8 +79,8 @@ def _add_window(board: Board) -> None:
     due = [board.get_node(rules.get_proposer(height, max(0, window) + ahead)) for ahead in range(4)]
     wait_us = board.state.time_us + parameters.interval - board.at_us
     name = name_node(board.world, due[0])
-    said = f"{window} · of {name}" if window >= 0 else f"{name} in {format_span(wait_us)}"
-    numbers = ("a window lasts", format_span(parameters.window)), ("interval", format_span(parameters.interval))
+    said = f"{window} · {name}'s" if window >= 0 else f"{name} in {format_span(wait_us)}"
+    numbers = ("window length", format_span(parameters.window)), ("interval", format_span(parameters.interval))
     board.add("window", said, *numbers, tone="strong", entity=Entity("node", due[0]))
     board.add("next", board.list_nodes(due[1:]), tone="muted", text="proposer")
 
@@ -112,7 +112,7 @@ def _draw_preferences(board: Board, base: BlockRecord, shown: list[BlockRecord],
         if record.height > head.height or tree.get_ancestor(head, record.height) is not record:
             return GridCell("○", "warning", f"{name} has received {what}, but prefers another block.", entity)
         streak = int(streaks[record.index][node]) if record.index in streaks else 0
-        after = f" after {plural(streak, 'successful poll')} in a row of {beta}" if streak else ""
+        after = f" after {streak} of the {beta} consecutive successful polls it needs" if streak else ""
         return GridCell(f"{streak or ''}●", "good", f"{name} prefers {what}{after}.", entity)
 
     def build_cells(node: int) -> list[GridCell]:
@@ -163,7 +163,7 @@ PRESENTATION: Final = Presentation(
     summary="polls of random peers",
     final=("accepted", "accepted"),
     seal="window and proposer; poll results cannot be verified",
-    unpunished="no stake is slashed; the polls decide which block stays.",
+    unpunished="no stake is slashed. Polls decide which block is accepted.",
     draw=draw,
     has_fixed_coinbase=True,
     texts="""
@@ -171,14 +171,14 @@ head: consensus/fork-choice
 Starting at its last accepted block, a node follows the child that its polls favour, or else the one it saw first.
 
 proposer: snowman/proposer
-Each time window belongs to one validator, drawn by stake. If that validator proposes no block, the next one may do so.
+Each time window belongs to one validator, drawn by stake. If that validator proposes no block, the next one can.
 
 final: consensus/finality
 Nodes never revert an accepted block. As long as few validators are dishonest, it is improbable, but not impossible,
 that two nodes accept different blocks. There is no slashing.
 
 not final: consensus/finality
-Preferred, but not accepted yet: several polls in a row must agree first.
+The block is preferred, but won't be accepted until several polls in a row agree on it.
 
 window: snowman/window
 The windows begin one interval after the parent block. Each window gives one validator, drawn by stake, the right to
@@ -189,14 +189,15 @@ Of two competing blocks, a node prefers the one it saw first, until its polls fa
 
 polls: consensus/finality
 At regular intervals, a node asks K random peers, drawn by stake, which block they prefer. If at least alpha of them
-name the same block, the poll succeeds. After beta successful polls in a row, the node accepts the block for good.
+choose the same block, the poll succeeds. After beta successful polls in a row, the node accepts the block for good.
 
 undecided: consensus/finality
-Blocks that a running node knows but has not accepted yet. Validators stop proposing if there are too many such blocks.
+Blocks that a running node has received but not yet accepted. Validators stop proposing if there are too many such
+blocks.
 
 running: consensus/finality
-If more than 1 − alpha / K of the stake is offline, hardly any poll succeeds: the chain halts instead of forking. There
-is no slashing.
+If more than 1 − alpha / K of the stake is offline, hardly any polls succeed, so the chain halts instead of forking.
+There is no slashing.
 
 members: consensus/fork-choice
 A node asks peers in proportion to their stake, and counts only the answers it gets.

@@ -34,13 +34,13 @@ def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Itera
     for index, (old, new) in enumerate(zip(parent.state.powers, record.state.powers, strict=True)):
         node = validators[index].node
         if index in record.state.convicted and old:
-            yield ProtocolEvent(node, "slashed", "lost its seat: it contradicted itself")
+            yield ProtocolEvent(node, "slashed", "lost its seat for contradicting itself")
         elif old and not new:
             yield ProtocolEvent(node, "left", "has left")
         elif new and not old:
-            yield ProtocolEvent(node, "joined", "joined the validators")
+            yield ProtocolEvent(node, "joined", "became a validator")
         elif old != new:
-            yield ProtocolEvent(node, "power", f"now has a power of {new}")
+            yield ProtocolEvent(node, "power", f"now has voting power {new}")
 
 
 class _Height:
@@ -188,7 +188,7 @@ def _draw_votes(board: Board, at: _Height) -> None:
     headings = [f"{abbreviations[kind]}{round_}" for kind, round_ in kinds]
     decided = " (decided)" if at.number <= board.head.height else ""
     proposer = board.get_node(board.rules.get_proposer(at.state, at.round))
-    title = f"Votes of height {at.number}{decided}, as heard by {board.viewer}"
+    title = f"Votes at height {at.number}{decided}, as heard by {board.viewer}"
     board.draw(
         "tendermint/proposer",
         title,
@@ -204,7 +204,7 @@ def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -
     sent = at.get_votes(kind, round_, index)
     name = name_node(board.world, board.get_node(index))
     heard = [message for message in sent if board.has_heard(message)]
-    when = f"in round {round_} of height {at.number}"
+    when = f"in round {round_} at height {at.number}"
     block = next((message.value for message in sent if board.world.tree.get(Hash(message.value)) is not None), None)
     entity = Entity("block", block) if block is not None else None
     if len({message.value for message in heard}) > 1:
@@ -213,7 +213,7 @@ def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -
         )
     if heard:
         delay = board.get_heard_us(heard[0]) - heard[0].published_us
-        after = f", heard {format_delay(delay)}" if delay else ""
+        after = f" (arrived {format_delay(delay)})" if delay else ""
         if heard[0].value == NIL:
             return GridCell(
                 "○", "warning", f"{name} sent a {kind} for nil {when}{after} because it saw no valid block.", entity
@@ -221,7 +221,7 @@ def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -
         return GridCell("●", "good", f"{name} sent a {kind} for {shorten_hash(heard[0].value)} {when}{after}.", entity)
     if sent:
         return GridCell("◔", "pending", f"The {kind} from {name} {when} is on its way to {board.viewer}.", entity)
-    return GridCell("·", "muted", f"No {kind} of {name} {when} yet.", entity)
+    return GridCell("·", "muted", f"There is no {kind} from {name} {when} yet.", entity)
 
 
 def _add_validators(board: Board, at: _Height, accused: list[int]) -> None:
@@ -263,9 +263,9 @@ PRESENTATION: Final = Presentation(
     ),
     final=("decided", "final at once"),
     beginning="The validators are about to vote on the first block.",
-    seal="the proposer and the votes of two thirds, as far as headers carry them",
+    seal="the proposer, and votes by two thirds if the headers include them",
     joining="The faucet stakes for {name}, effective two blocks later.",
-    leaving="{name} gets its stake back, and leaves two blocks later.",
+    leaving="{name} gets its stake back and leaves two blocks later.",
     is_compared=True,
     describe_cost=lambda _world, record, _head: _describe_third((record.parent or record).state),
     find_events=find_events,
@@ -280,38 +280,39 @@ In every round, each validator's priority grows by its power. The validator with
 total power is then subtracted from its priority. So over time, each validator proposes in proportion to its power.
 
 final: consensus/finality
-More than two thirds of the voting power precommitted it. It cannot be undone while less than a third is Byzantine; if
-there is a conflict, at least a third has broken the rules.
+More than two thirds of the voting power precommitted it. It cannot be undone as long as less than a third is Byzantine.
+If there is a conflict, at least a third has broken the rules.
 
 not final: consensus/finality
-A proposal: it joins the chain only when more than two thirds of the voting power precommit it.
+This block is only a proposal. It joins the chain when more than two thirds of the voting power precommit it.
 
 height: tendermint/proposer
-Each height is decided in rounds. One validator proposes a block; all validators prevote, then precommit. Precommits by
-more than two thirds of the power decide the block. If a round decides nothing, the next one has a different proposer.
+Each height is decided in rounds. One validator proposes a block; all validators prevote, then precommit. The block is
+decided when more than two thirds of the power precommits it. If a round ends without a decision, the next one has a
+different proposer.
 
 timeouts: tendermint/proposer
 How long a validator waits in this round for the proposal, for prevotes and for precommits. The timeouts grow with every
 round, until they are long enough for the network. If network delays are unbounded, the chain may never advance.
 
 prevotes: tendermint/signature
-After prevotes by more than two thirds of the power for a block, a validator locks on that block and precommits it.
+Once more than two thirds of the power has prevoted for a block, a validator locks on that block and precommits it.
 
 precommits: tendermint/signature
-Precommits by more than two thirds of the power for a block decide it: it is final at once. A simple majority is not
-enough, because two majorities might overlap only in dishonest validators who vote both ways.
+A block is final as soon as more than two thirds of the power has precommitted it. A simple majority is not enough,
+because two majorities might overlap only in dishonest validators who vote both ways.
 
 locked: tendermint/evidence
-A validator that precommits a block is locked on it. In later rounds, it prevotes no other block, unless two thirds have
-prevoted another block since. So no two blocks are decided at one height, unless a third or more cheat.
+A validator that precommits a block is locked on it. In later rounds, it won't prevote for a different block unless two
+thirds have done so since. This prevents two blocks from being decided at the same height, unless a third or more cheat.
 
 running: tendermint/proposer
 If a third of the power is offline, there is no quorum. The chain halts instead of forking, and resumes as soon as
 enough validators are back.
 
 evidence: tendermint/evidence
-Two votes by one validator for different blocks in the same round. The next block includes both votes, and the validator
-loses its seat.
+Evidence consists of two votes by one validator for different blocks in the same round. The next block includes both
+votes, and the validator loses its seat.
 
 members: tendermint/proposer
 The validator with the highest priority proposes next.

@@ -58,7 +58,7 @@ class Captioner:
     def _describe_signed(self) -> Caption:
         city = self.world.network.places[self.submission.origin].city
         news = (
-            f"{self.holders.describe(self.view.sender)} signed it and handed it to {self.node} in {city}. {self.node} "
+            f"{self.holders.describe(self.view.sender)} signed it and sent it to {self.node} in {city}. {self.node} "
             "has checked it and is passing it on to its peers."
         )
         lesson = "Changing a single byte would make the signature invalid."
@@ -104,7 +104,7 @@ class Captioner:
             news = f"It was in a proposal for block #{lost.height}, which was never decided."
             lesson = (
                 "A proposal counts only once it is decided, so nothing was undone. "
-                "The payment awaits the next proposal."
+                "The payment is waiting for the next one."
             )
             return Caption("Its proposal failed", "pending", news, lesson, gauges)
         news = f"It was in {self._name(lost)}, which lost"
@@ -130,11 +130,11 @@ class Captioner:
     def _describe_block(self, block: BlockRecord) -> Caption:
         world = self.world
         others = len(block.block.transactions) - 1
-        company = f"with {plural(others, 'other transaction')}" if others else "as its only transaction"
+        company = f"along with {plural(others, 'other transaction')}" if others else "as its only transaction"
         city = world.network.places[block.origin].city
         role = get_presentation(world).producer or describe_role(world, block.origin)
-        news = f"{role.capitalize()} {name_maker(world, block)} in {city} put it into the block, {company}."
-        lesson = self._describe_fork(block) or "The block now spreads, and each node checks it."
+        news = f"{role.capitalize()} {name_maker(world, block)} in {city} included it in the block {company}."
+        lesson = self._describe_fork(block) or "The block is spreading, and each node checks it."
         reached = self._count_nodes("reached", world.spreads[block.hash].count_known(self.at_us))
         title = f"{self.wording.made.capitalize()} in block {name_block(world, block, self.at_us)}"
         return Caption(title, "good", news, lesson, (reached,))
@@ -168,7 +168,7 @@ class Captioner:
 
     def _describe_failure(self) -> Caption:
         news = f"It is in block #{self.view.height}. {describe_why(self.view)}"
-        undone = "The failed call's changes were reverted" if self.view.has_failed else "No tokens have moved"
+        undone = "The failed call's changes were reverted" if self.view.has_failed else "No tokens were transferred"
         lesson = f"{undone}, but the gas was still used."
         return Caption("Failed", "bad", news, lesson, (self._read_fee(),))
 
@@ -176,7 +176,7 @@ class Captioner:
         """Return which block competes with this one, if any."""
         for other in get_index(self.world).get_at_height(block.height, self.at_us):
             if other is not block and self.view.observer.known.get_status(other) != "lost":
-                return f"There is a fork: {self._name(other)} competes with it."
+                return f"There is a fork: it is competing with {self._name(other)}."
         return ""
 
     # Parts -----------------------------------------------------------------------------------------------------------

@@ -34,7 +34,7 @@ def find_fee_chart(world: World, at_us: TimeUs) -> ChartFigure | None:
     return ChartFigure(
         sentence=f"The base fee is {multiples[-1]:.1f} times what it was at the start.",
         x_axis=Axis("Blocks", tuple(heights)),
-        y_axis=Axis("The base fee, compared with the start", tuple(levels)),
+        y_axis=Axis("Base fee, relative to the start", tuple(levels)),
         curve=curve,
         point=Point("fee", str(head.height), "yours", x=curve[-1].x, y=curve[-1].y, reading=reading),
         has_stops=False,

@@ -65,7 +65,7 @@ def _build_column(world: World, at_us: TimeUs, side: Side, cheats: Sequence[Chea
         *Group(f"{len(hostile)} cheats", "broken", hostile).stack("makers", total, format_weight),
         *Group(f"{len(off)} others", "faded", off).stack("makers", total, lambda _: "off"),
     )
-    weights = {"stake": ", by the coins that they have deposited", "hash rate": ", by their computing power"}
+    weights = {"stake": ", by coins deposited", "hash rate": ", by computing power"}
     label = f"{name_holders(side.turnout).capitalize()}{weights.get(resource, '')}"
     note = f"all {len(holdings)} running"
     if hostile:
@@ -86,7 +86,7 @@ def _find_difficulty(world: World, at_us: TimeUs) -> TallyFigure | None:
         return None
     share = get_work(get_canonical(world, at_us).state) / first_work
     bar = Segment("work", "", "yours", min(1, share), "")
-    label = "Difficulty, compared with the start"
+    label = "Difficulty, relative to the start"
     difficulty = Column("difficulty", label, "plain", _format_share(share), (bar,))
     return _build_tally(_build_column(world, at_us, sides[0], ()), difficulty)
 

@@ -93,7 +93,7 @@ def describe_portfolio(portfolio: dict[str, Any]) -> str:
     for name, *cells in (headings, *body):
         line = name.ljust(width) + " ".join(f"{cell:<9}" for cell in cells)
         lines.append(line.rstrip())
-    groups = {"risk a minute": portfolio["risk"], "worth if half coins, half dollars": portfolio["rebalancing"]}
+    groups = {"risk per minute": portfolio["risk"], "value if half coins, half dollars": portfolio["rebalancing"]}
     groups |= {f"{name} in %": weights for name, weights in portfolio["weights"].items()}
     for name, numbers in groups.items():
         values = ", ".join(f"{key} {format_value(value)}" for key, value in numbers.items())

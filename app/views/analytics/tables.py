@@ -103,9 +103,9 @@ def explain(readings: Readings, item: Item) -> Explanation | None:
         return Explanation(item.replace("_", " "), text=text.strip())
     sentences = [GRADES.get(item, "")]
     if weakest := describe_weakest(readings, grade):
-        lead = "The grade is capped, because" if grade.is_capped else "Its weakest part:"
+        lead = "The grade is capped because" if grade.is_capped else "Its weakest point is that"
         sentences.append(f"{lead} {weakest}.")
-    sentences.append(f"The scores are below, with their changes since block {readings.half}.")
+    sentences.append(f"The scores below show the change since block {readings.half}.")
     numbers = [(part.name.replace("_", " "), str(part)) for part in grade.parts]
     numbers += [(name.replace("_", " "), f"not counted: {readings.now[name]}") for name in grade.unmeasured]
     return Explanation(item, numbers=tuple(numbers), text=" ".join(sentences).strip())
@@ -144,7 +144,7 @@ def build_choices(analysis: Analysis, name: str, signals: Iterable[Signal] = ())
 
     filled = re.sub(terms, fill_in, metric.formula)
     result = f"{values[name.replace('_', ' ')]} {metric.unit}"
-    lines = dict.fromkeys((metric.formula, filled, f"= {result}", f"blocks behind it: {len(blocks)}", metric.caveat))
+    lines = dict.fromkeys((metric.formula, filled, f"= {result}", f"blocks involved: {len(blocks)}", metric.caveat))
     lines[_describe_old_value(analysis, name)] = None
     lines |= dict.fromkeys(_describe_signal(signal) for signal in signals if signal.is_tested)
     return [*(Choice("", part) for line in lines for part in wrap(line, 66)), *list_block_choices(blocks)]

@@ -115,7 +115,7 @@ def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict
 def _judge_empty_chain(readings: Readings) -> NetworkVerdict:
     silence = readings.now["time_since_block"]
     if isinstance(silence, str) or silence < read_weights()["time_since_block"].worst:
-        return NetworkVerdict(Finding("There is no block yet."), "muted")
+        return NetworkVerdict(Finding("There are no blocks yet."), "muted")
     sentence = f"The chain has not started: there has been no block for {format_roughly(silence)} block intervals."
     return NetworkVerdict(Finding(sentence), "bad")
 
@@ -159,7 +159,7 @@ def _explain(readings: Readings, grade: Grade) -> Finding:
     if breakdown := _name_breakdown(readings, grade):
         lead = breakdown
     elif readings.troubles.get(grade.name) != grade:
-        lead = f"By the default weights, {grade.name} is {grade.letter}"
+        lead = f"With the default weights, {grade.name} is {grade.letter}"
     elif readings.grades[grade.name].weakest == grade.weakest:
         lead = f"{grade.name.capitalize()} is {readings.grades[grade.name].letter}"
     else:  # the letter is due to the design

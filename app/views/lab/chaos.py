@@ -60,8 +60,10 @@ def run_batch(
             outcome = replace(outcome, failure=fault)
             failures.append({"run": number + 1} | _report(plan, fault))
         elif file and outcome.failure and outcome.failure.bug:
-            problem = f"chainroom itself has failed in run {number + 1} with seed {seed} ({outcome.failure.message})"
-            raise ChainroomError(f"{problem}. This is a bug, and no verdict on {file.name}") from outcome.failure.bug
+            problem = f"chainroom itself failed in run {number + 1} with seed {seed} ({outcome.failure.message})"
+            raise ChainroomError(
+                f"{problem}. This is a bug in chainroom and says nothing about {file.name}"
+            ) from outcome.failure.bug
         elif outcome.failure is not None:
             failures.append({"run": number + 1} | _describe_failure(*shrink(plan, outcome.failure, switch_protocol)))
         outcomes.setdefault(plan.protocol, []).append(outcome)

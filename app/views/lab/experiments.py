@@ -154,7 +154,7 @@ def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
     text = join_sentences(
         f"The last fault was: {name_fault(world, fault)}.",
         f"It ended at {name_time(end_us)}." if end_us <= at_us else "",
-        f"Already in force when it began: {'; '.join(others)}." if others else "",
+        f"Already active when it began: {'; '.join(others)}." if others else "",
         _describe_halt(world, since_us, max(since_us, min(at_us, end_us - 1))),
         f"Measured in this run, at {MAX_BARS} moments between {name_time(since_us)} and {name_time(moments[-1])}.",
     )
@@ -213,7 +213,7 @@ def summarize_sizes(rows: list[dict[str, Any]], network: str, caption: str) -> E
     """Return the share of stale blocks by block size. Runs that stood still are marked instead."""
     bars = []
     failed_sizes: dict[str, list[str]] = {}
-    finding = "no run kept going."
+    finding = "every run stalled."
     for row in sorted(rows, key=lambda row: int(row[SIZE_KEY])):
         size = format_bytes(int(row[SIZE_KEY]))
         stale = 100 * row["stale_rate"]
@@ -222,8 +222,8 @@ def summarize_sizes(rows: list[dict[str, Any]], network: str, caption: str) -> E
         if failure:
             failed_sizes.setdefault(failure, []).append(size)
         else:
-            room = f"{row['capacity_per_s']:.0f} payments a second"
-            finding = f"blocks of {size} have room for {room}. {stale:.2g} % are stale."
+            room = f"{row['capacity_per_s']:.0f} payments per second"
+            finding = f"blocks of {size} have room for {room}, and {stale:.2g} % of them go stale."
     failures = (f"{_STANDSTILLS[failure]} at {join_names(sizes)}." for failure, sizes in failed_sizes.items())
     return ExperimentResult(join_sentences(f"{network}: {finding}", *failures, caption), tuple(bars))
 

@@ -45,11 +45,13 @@ def draw_sweep(
     """Return an SVG with a point per combination, and notes on runs that failed or lack values. Raises InvalidInput."""
     rows = [row for row in all_rows if _has_values(row, x, y)]
     if not rows:
-        raise InvalidInput("--plot", f"{x},{y}", "columns that have values in this sweep")
+        sentence = f"There is nothing to plot, because no run in this sweep has values for both {x} and {y}."
+        raise InvalidInput("--plot", f"{x},{y}", "columns that have values in this sweep", sentence=sentence)
     across = _find_scale(rows, x)
     up = _find_scale(rows, y)
     if up.words:
-        raise InvalidInput("--plot", f"{x},{y}", "a second column of numbers or durations")
+        sentence = f"The second column for --plot must contain numbers or durations, but {y} doesn't."
+        raise InvalidInput("--plot", f"{x},{y}", "a second column of numbers or durations", sentence=sentence)
     keys = [key for key in varied if len({row[key] for row in all_rows}) > 1]
     along = x if x in (*varied, "seed") else next((key for key in keys[::-1] if not _find_scale(rows, key).words), "")
     curves: dict[str, dict[object, list[Row]]] = defaultdict(lambda: defaultdict(list))
@@ -91,7 +93,9 @@ def _list_notes(groups: Sequence[Sequence[Row]], keys: Sequence[str], x: str, y:
     missing = sum(not _has_values(row, x, y) for row in rows)
     runs = max(map(len, groups))
     seeds = f"up to {runs}" if missing else runs
-    notes = [f"Means over {seeds} seeds, with their 95 % intervals." if runs > 1 else "Each point is one run."]
+    notes = [
+        f"Each point is the mean of {seeds} seeds, with its 95 % interval." if runs > 1 else "Each point is one run."
+    ]
     if missing:
         notes.append(f"The plot leaves out {missing} of {len(rows)} runs, which had no value.")
     if unmeasured := describe_unmeasured(rows):

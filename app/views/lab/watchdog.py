@@ -31,7 +31,7 @@ def stop_endless_calls() -> Iterator[None]:
     except KeyboardInterrupt:
         if locations:
             raise InvalidProtocol(
-                f"{locations[0]}: still running after {PATIENCE_S} s; is this an endless loop?"
+                f"{locations[0]}: still running after {PATIENCE_S} s. Is there an infinite loop?"
             ) from None
         raise
     finally:

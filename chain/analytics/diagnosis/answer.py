@@ -95,9 +95,9 @@ def diagnose(simulation: Simulation, node: int | None = None, at_us: int | None 
         sentence = "The diagnosis covers only proof of work, proof of stake and Tendermint."
         return Diagnosis(NOT_COVERED, None, (), sentence, node)
     if isinstance(rules, ProofOfWorkRules) and rules.parameters.mining == "manual":
-        return Diagnosis(OUTSIDE, None, (), "No diagnosis: blocks are only mined on command.", node)
+        return Diagnosis(OUTSIDE, None, (), "There is no diagnosis, because blocks are mined only on request.", node)
     if time_us < MIN_SPAN * rules.interval_us:
-        sentence = f"Too early to say: a diagnosis needs {MIN_SPAN} block intervals."
+        sentence = f"It is too early for a diagnosis, which needs {MIN_SPAN} block intervals."
         return Diagnosis(TOO_EARLY, None, (), sentence, node)
     model = read_models()[_PROTOCOLS[type(rules)]]
     evidence = measure_features(observe(world, node, time_us))

@@ -75,7 +75,7 @@ def test_reports_signals_and_a_portfolio(
     assert answer["portfolio"]["rebalancing"].keys() == {"with_swaps", "without"}
     text = chainroom("analyse", exchange, "--metric", "fees", "--signal", "FeeTotNtv", "--address", address).stdout
     assert "\nSIGNAL ON FEES " in text
-    assert "\nrisk a minute: volatility " in text
+    assert "\nrisk per minute: volatility " in text
     check_failure(chainroom("analyse", exchange, "--address", "cr1nobody"), "address")
     check_failure(chainroom("analyse", exchange, "--signal", "fes"), "Did you mean --signal fees?")
 

@@ -142,7 +142,7 @@ def test_the_key_on_the_axis_does_not_split_the_curves(
     assert chainroom(*sweep, *options.split()).exit_code == 0
     assert count_points(svg) == curves
     drawn = {text: float(y) for y, text in re.findall(r'<text [^>]*? y="([\d.]+)"[^>]*>([^<]*)<', svg.read_text())}
-    assert {*texts, "Means over 2 seeds, with their 95 % intervals."} <= drawn.keys()
+    assert {*texts, "Each point is the mean of 2 seeds, with its 95 % interval."} <= drawn.keys()
     legend = [y for text, y in drawn.items() if " = " in text]
     assert len(legend) == (len(curves) if len(curves) > 1 else 0)
     assert all(y > HEIGHT for y in legend)
@@ -186,7 +186,7 @@ def test_explains_a_killed_worker_and_continues(
     monkeypatch.setattr(experiments, "work_on", work_and_kill)
     result = chainroom(*command)
     assert result.exit_code == 1
-    assert f"for lack of memory. The same command continues the sweep in {table}." in result.stderr
+    assert f"for lack of memory. Run the same command again to continue the sweep in {table}." in result.stderr
     assert len(table.read_text().splitlines()) == 2
     monkeypatch.setattr(experiments, "work_on", work_here)
     assert "2 rows" in chainroom(*command).stdout

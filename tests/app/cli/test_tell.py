@@ -45,7 +45,7 @@ def test_a_description_that_no_longer_fits_is_left_out(tmp_path: Path, setting: 
 
 
 def test_the_return_of_a_minority_does_not_suggest_that_the_others_are_missing(tmp_path: Path) -> None:
-    assert "00:50 The nodes of the minority are running again." in narrate(tmp_path, "20s stop minority for 30s\n")
+    assert "00:50 The nodes in the minority are running again." in narrate(tmp_path, "20s stop minority for 30s\n")
 
 
 def test_a_payment_that_the_accounts_simulated_owner_replaces_says_so(tmp_path: Path) -> None:
@@ -79,7 +79,7 @@ def test_nodes_are_connected_again_only_when_the_last_cut_ends(tmp_path: Path) -
 def test_announces_no_fork_for_a_partition_that_leaves_one_chain(tmp_path: Path) -> None:
     output = "\n".join(narrate(tmp_path, "20s partition bridge for 30s\n60s partition europe-asia for 30s\n"))
     assert "off from the others" not in output
-    assert "You split the network into halves that only one node connects." in output
+    assert "You split the network into two halves connected by a single node." in output
     assert "You cut the links between Europe and Asia." in output
 
 
@@ -140,7 +140,7 @@ def test_a_listener_pauses_acts_and_ends(tmp_path: Path) -> None:
 def test_says_why_no_contract_was_created(tmp_path: Path) -> None:
     text = "\n".join(narrate(tmp_path, "deploy token Gold G 9 1000\n"))
     assert "Your deployment of a contract failed. It used all of its" in text
-    assert "A block holds 420000 gas." in text
+    assert "The block gas limit is 420000." in text
 
 
 def test_deploys_and_calls_the_token_of_the_manual() -> None:

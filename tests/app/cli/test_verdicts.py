@@ -188,7 +188,7 @@ def test_a_repeated_account_and_a_disconnected_node_get_notes(chainroom: Chainro
         result = chainroom(*command)
         assert result.exit_code == 0
         assert "2 times. Only the last balance listed, 5 coins, is used." in result.stderr
-        assert "no path leads from n01 to n00. Nodes are numbered from 0." in result.stderr
+        assert "there is no path from n01 to n00. Nodes are numbered from 0." in result.stderr
 
 
 def test_a_lag_may_be_written_with_by(chainroom: Chainroom) -> None:

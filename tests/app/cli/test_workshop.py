@@ -61,8 +61,8 @@ def test_an_error_of_the_engine_is_no_verdict_on_the_file(check, monkeypatch) ->
     monkeypatch.setattr("chain.node.messages.Watch.pop_due", lambda *_: 1 / 0)
     result = check(solve())
     assert (result.exit_code, result.stdout) == (1, "")
-    assert "chainroom itself has failed in run 1 with seed 1 (ZeroDivisionError" in result.stderr
-    assert "no verdict on mine.py" in result.stderr
+    assert "chainroom itself failed in run 1 with seed 1 (ZeroDivisionError" in result.stderr
+    assert "says nothing about mine.py" in result.stderr
 
 
 def test_an_error_in_a_call_of_the_engine_may_be_either_sides(check, monkeypatch) -> None:
@@ -105,7 +105,7 @@ def test_names_the_line_of_an_endless_loop_also_in_a_background_job(check, monke
     monkeypatch.setattr("app.views.lab.watchdog.PATIENCE_S", 2)
     result = check(solve(is_leader="any(False for _ in range(10**9)) or 1 / 0"))
     assert result.exit_code == 1
-    assert re.search(r"mine.py, line 18.*endless loop", result.stderr)
+    assert re.search(r"mine.py, line 18.*infinite loop", result.stderr)
 
 
 def test_a_failure_while_building_has_no_moment(check) -> None:

@@ -59,7 +59,7 @@ def test_the_history_hides_the_difference_that_the_sheet_brackets():
     touch(run, bait.id)
     review = build_wallet(run).review
     this, other = review.addresses
-    assert "part in brackets differs" in review.warnings[0].text
+    assert "part in brackets is different" in review.warnings[0].text
     assert (this.start, this.end) == (other.start, other.end) == tuple(bait.party.split("…"))
     assert this.difference != other.difference
 

@@ -220,7 +220,7 @@ async def test_a_second_program_cannot_open_a_class_but_can_begin_another(home):
     home.save_as("Monday")
     second = ClassHome(home.saves.directory, home.access)
     for source, wanted in ((None, ""), (None, class_id), ("Monday", "")):
-        with pytest.raises(ClassIsOpen, match=r"is open in another chainroom.*--class --new"):
+        with pytest.raises(ClassIsOpen, match=r"is open in another instance of chainroom.*--class --new"):
             second.open(source, class_id=wanted)
     await second.begin("Eva")
     await second.stop()
@@ -319,7 +319,7 @@ async def test_a_damaged_record_is_restored_from_its_backup(home, damage):
         path.write_bytes(damage(path.read_bytes()))
     home.open()
     assert await home.read_report() == WHY
-    assert "using the backup" in home.notices[0]
+    assert "Using the backup" in home.notices[0]
     await home.stop()
     assert len([*path.parent.glob("*.damaged-*")]) == (damage is not None)
 

@@ -87,7 +87,7 @@ async def test_the_menu_finds_it_but_makes_no_account_in_the_past(tmp_path: Path
 @pytest.mark.parametrize(
     ("command", "words"),
     [
-        (c.StopNode(1), "33 % of the running hash rate: 40.0 s per block on average."),
+        (c.StopNode(1), "33 % of the running hash rate and averages a block every 40.0 s."),
         (c.CutNode(0), "40.0 s per block"),
         (c.StopNode(0), "is switched off"),
         (c.SetHashRate(0, 0), "has no hash rate"),
@@ -100,7 +100,7 @@ def test_the_prospects_follow_the_network(command: c.Command, words: str) -> Non
     run.submit(command)
     assert bool(warn_of_split(run.world, 0, run.now_us)) == isinstance(command, c.CutNode)
     assert words in describe_prospects(run.world, 0, run.now_us)
-    assert describe_prospects(run.world, 0, 0) == "n00 has 25 % of the hash rate: 40.0 s per block on average."
+    assert describe_prospects(run.world, 0, 0) == "n00 has 25 % of the hash rate and averages a block every 40.0 s."
 
 
 def test_manual_mining_has_no_average() -> None:

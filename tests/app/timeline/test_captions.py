@@ -43,7 +43,7 @@ def test_a_partition_caption_counts_both_sides_and_then_the_lost_blocks(seed: in
     caption = play(session, 150)
     heads = [world.tree.records[head] for head in get_online_heads(world, session.now_us).values()]
     assert caption.startswith("The network is split. ")
-    heights = re.findall(r"and 4 others mine with \d+ % of the hash rate, at block (\d+)", caption)
+    heights = re.findall(r"and 4 others are mining with \d+ % of the hash rate, at block (\d+)", caption)
     assert len(heights) == 2
     assert {*map(int, heights)} <= {head.height for head in heads}
     assert not any(get_block_status(world, head, session.now_us).state == "stale" for head in heads), "still built on"
@@ -58,7 +58,7 @@ def test_a_fork_caption_names_the_miners_as_soon_as_it_is_requested() -> None:
     for node in (3, 8):
         session.submit(c.MineBlock(node))
     session.go_live()
-    assert re.match(r"A fork: n0[38] and n0[38] both found a block \d+\. ", build_caption(session))
+    assert re.match(r"The chain has forked: n0[38] and n0[38] both found block \d+\. ", build_caption(session))
 
 
 def test_a_multiway_fork_caption_names_the_miners_and_counts_each_branch() -> None:
@@ -67,19 +67,19 @@ def test_a_multiway_fork_caption_names_the_miners_and_counts_each_branch() -> No
         session.submit(c.TakeNode(node, name, bytes([node]) * 20))
     for node in (8, 9, 10):
         session.submit(c.MineBlock(node, template=()))
-    assert play(session, 0).startswith("A fork: Leyla, Tom and Priya all found a block ")
+    assert play(session, 0).startswith("The chain has forked: Leyla, Tom and Priya all found block ")
     while not (caption := play(session, 1)).startswith("The fork is over"):
         assert session.now_us < 600 * SECOND, caption
-    assert re.search(r"build on Leyla's block \d+, and those of Tom and Priya are lost", caption)
+    assert re.search(r"build on Leyla's block \d+, and the blocks by Tom and Priya are stale", caption)
     for node in range(8, 13):
         session.submit(c.MineBlock(node, template=()))
-    assert "A fork: Leyla, Tom, Priya and 2 others all found" in play(session, 0)
+    assert "The chain has forked: Leyla, Tom, Priya and 2 others all found" in play(session, 0)
 
 
 def test_reports_a_selfish_pools_share_only_after_enough_blocks() -> None:
     session = open_run(3, "classroom", "traffic.rate_per_s=0")
     ATTACKS["selfish-mining"].start(session, session.simulation)
-    assert "Its earnings are shown after 100 blocks (" in play(session, 300)
+    assert "Its earnings will be shown after 100 blocks (" in play(session, 300)
     caption = play(session, 3000)
     assert re.search(r"has 42 % of the hash rate and earns \d+ % of the rewards\.$", caption)
 
@@ -97,7 +97,7 @@ def test_the_count_of_secret_blocks_never_decreases() -> None:
     ATTACKS["double-spend"].start(session, session.simulation)
     counts = []
     while "reveals a longer chain" not in (caption := play(session, 0.2)):
-        counts.append(int(re.search(r"(\d+) blocks? against", caption)[1]))
+        counts.append(int(re.search(r"(\d+) blocks? to \d", caption)[1]))
     assert all(one <= other for one, other in pairwise(counts))
     assert counts[-1] > 6
 
@@ -113,7 +113,7 @@ def test_reports_the_fees_of_full_blocks_in_coins() -> None:
 def test_a_slashing_caption_gives_the_amount() -> None:
     session = open_run(3, "classroom-pos")
     ATTACKS["equivocation"].start(session, session.simulation)
-    assert play(session, 120).endswith("must leave, and will lose about 8 of its 32 coins.")
+    assert play(session, 120).endswith("must leave and will lose about 8 of its 32 coins.")
 
 
 def test_an_attack_caption_yields_to_later_faults_and_expires() -> None:

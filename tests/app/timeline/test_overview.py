@@ -59,7 +59,7 @@ async def test_a_presenter_gets_the_race_of_a_live_theft(start_still: Any, size:
         await pilot.press("left")  # a block is selected, so its fields are wanted
         await app.wait_until(lambda: "▸Block #" in app.get_text())
         await pilot.press("1", "a", "enter")
-        await app.wait_until(lambda: "waits to deliver" in app.get_text())
+        await app.wait_until(lambda: "is waiting" in app.get_text())
         assert "'s secret chain, 60 %" in app.get_text()
 
 

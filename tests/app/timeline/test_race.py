@@ -139,7 +139,7 @@ def test_proof_of_work_undoes_what_tendermint_holds_back():
     assert "but undoes it, then includes it again; Tendermint makes it wait" in heat.conclusion
     for size in ((76, 15), (116, 28)):
         picture = draw(heat, *size)
-        assert all(text in picture for text in ("The network is cut", "✕ undone", "again", "stale", "✔ final", "0 s"))
+        assert all(text in picture for text in ("The network is split", "✕ undone", "again", "stale", "✔ final", "0 s"))
     assert not mining.shortfalls
     assert re.search(r"waits: your side has [1-4] of 12 validators", draw(heat, 116, 28))
     for size in ((1, 1), (20, 3), (56, 9)):
@@ -154,7 +154,7 @@ def test_the_conclusion_follows_from_the_courses(protocol, is_cut):
     undone = sum("undone" in course for course in stages)
     assert heat.conclusion.count("but undoes it") == undone
     assert heat.conclusion.startswith("Neither undoes") == (not undone and all("final" in course for course in stages))
-    assert ("The network is cut" in draw(heat, 76, 15)) == is_cut
+    assert ("The network is split" in draw(heat, 76, 15)) == is_cut
 
 
 def test_without_a_cut_the_faster_protocol_is_named():
@@ -176,7 +176,9 @@ def test_a_payment_that_was_sped_up_is_not_said_to_be_dropped():
     run.submit(c.SubmitTransaction(0, encode_transaction(faster)))
     result = compare(run, switch_to(run, "tendermint"))
     result.heats = [[key] for keys in result.heats for key in keys]  # as in a small window
-    assert result.build_heat(0).conclusion.startswith("Proof of Work replaces your payment to Omar with another")
+    assert result.build_heat(0).conclusion.startswith(
+        "Proof of Work replaces your payment to Omar with one that has the same nonce"
+    )
 
 
 def mine(seed):
@@ -206,7 +208,8 @@ def test_the_coins_that_stand_in_for_mined_ones_are_not_compared():
 def test_a_refused_payment_has_its_reason():
     heat = race(play(coins=500))
     assert heat.conclusion == (
-        "Proof of Work refuses your payment to Omar for lack of coins; Tendermint refuses it for lack of coins."
+        "Proof of Work refuses your payment to Omar for insufficient funds; "
+        "Tendermint refuses it for insufficient funds."
     )
     assert heat.lanes[0].payments[0][1].reason[:20] in draw(heat, 76, 15)
 
@@ -244,7 +247,7 @@ def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
 @pytest.mark.parametrize("faults", [["stop n03 n04 n05"], [c.TurnByzantine(node, "silent") for node in (3, 4, 5)]])
 def test_the_verdict_says_if_neither_can_finish(faults):
     conclusion = race(pay_during("tendermint", 1, faults)[0], "raft").conclusion
-    assert conclusion.startswith("Neither finishes: Tendermint leaves your payment to Omar waiting; Raft leaves it")
+    assert conclusion.startswith("Neither is finished: Tendermint leaves your payment to Omar waiting; Raft leaves it")
 
 
 def test_a_payment_that_is_final_on_one_side_is_followed_until_the_cut_ends():

@@ -72,7 +72,7 @@ def test_the_second_payment_is_undone_and_the_words_say_what_follows(seed):
         tourist.run(2)
     view = TransactionViews(tourist.world, tourist.session.now_us, 0).find(payment)
     assert view.block not in (None, paid_in)
-    assert f"Block #{view.height} has included it again." in tourist.scene.text
+    assert f"It is now in block #{view.height}." in tourist.scene.text
 
 
 def test_healing_too_early_claims_no_reorg():

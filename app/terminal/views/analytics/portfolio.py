@@ -123,7 +123,7 @@ class PortfolioPage(Panels, RunScreen):
         with Container():
             yield VirtualTable((), id="portfolio-tokens", classes="panel", empty="Reading the chain …")
             with Container(id="portfolio-frontier", classes="panel"):
-                yield FrontierChart(x_label="risk", y_label="return, % a minute", empty="")
+                yield FrontierChart(x_label="risk", y_label="return, % per minute", empty="")
                 yield VirtualTable((), id="portfolio-mixes", empty="")
             with Horizontal(id="portfolio-own", classes="panels"):
                 yield VirtualTable((), id="portfolio-test", classes="panel", empty="")

@@ -30,7 +30,8 @@ def ask_to_save_table(app: Program, readings: Readings) -> None:
 
     def start(path: str) -> None:
         if os.path.lexists(read_path(path)):  # say so before the work, not after it
-            raise InvalidInput("file", path, "the path of a file that doesn't exist yet")
+            sentence = "That file already exists. Choose a different name."
+            raise InvalidInput("file", path, "the path of a file that doesn't exist yet", sentence=sentence)
         start_worker(app, partial(_save, app, BlockTable(run, readings.weights), path), group="table")
 
     lead = f"The table has a row for every block of the chain up to {format_clock(run.now_us)[:-4]}."
@@ -45,7 +46,7 @@ async def _save(app: Program, table: BlockTable, path: str) -> None:
         app.show_notice("The table export was cancelled, so no file was written.")
         return
     try:
-        app.show_notice(f"The file is saved as {write_text(path, text)}.")
+        app.show_notice(f"The table was saved as {write_text(path, text)}.")
     except ChainroomError as error:  # the work must not be lost
         app.report(error)
         app.push_screen(build_save_dialog(FILE_NAME, text, lead="The table is ready. Save it to a different file."))

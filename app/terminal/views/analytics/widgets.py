@@ -229,7 +229,7 @@ class InclusionStrip(CanvasWidget, can_focus=True):
     def show(self, blocks: tuple[BlockInclusion, ...], overdue: int) -> None:
         self.blocks = blocks
         self.overdue = overdue
-        self.empty = "No block yet"
+        self.empty = "No blocks yet"
         self._show_selection()
 
     @property

@@ -24,7 +24,7 @@ from app.views.contracts.exploits import list_attacks as list_contract_attacks
 from chain.units import SECOND
 
 OWN_RACE: Final = Choice("race", "Race a thief", "choose hash rate and confirmations")
-DEFENDED: Final = "the same, against a defence"
+DEFENDED: Final = "same attack, with a defence"
 MAX_SHARE: Final = 90
 MAX_CONFIRMATIONS: Final = 200
 SEEN_FROM_AFAR: Final = ("double-spend", "selfish-mining", "equivocation", "censorship")

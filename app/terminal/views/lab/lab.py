@@ -313,12 +313,12 @@ class LabView(Panels, View):
             self._enter_comparison()
             self._worker.cancel()
             self._worker = None
-            self._show_state(f"stopped; press {name_key('lab.compare')} to begin again")
+            self._show_state(f"stopped; press {name_key('lab.compare')} to start again")
 
     def action_export(self) -> None:
         """Write the results to a file."""
         if self._scores:
-            lead = "The file has the figures, but not the caption that names the scenario and its faults."
+            lead = "The file contains the figures, but not the caption describing the scenario and its faults."
             self.app.push_screen(build_save_dialog("comparison.csv", present.build_scores_csv(self._scores), lead=lead))
         else:
             self.app.show_notice(f"There is nothing to save yet. Press {name_key('lab.compare')} to compare protocols.")
@@ -360,7 +360,8 @@ def read_span(text: str) -> TimeUs:
     """Parse the duration. Raises InvalidInput."""
     span_us = parse_span(text.strip())
     if not 0 < span_us <= DAY:
-        raise InvalidInput("duration", text, "a span up to 1d, such as 20m or 2h")
+        sentence = "The duration must be more than 0 and at most 1d, such as 20m or 2h."
+        raise InvalidInput("duration", text, "a span up to 1d, such as 20m or 2h", sentence=sentence)
     return TimeUs(span_us)
 
 

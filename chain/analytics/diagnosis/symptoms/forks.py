@@ -36,7 +36,7 @@ def measure_stale_branch(facts: WindowFacts) -> Symptom:
 
 def measure_reorgs(facts: WindowFacts) -> Symptom:
     winners = [batch[0] for batch in facts.challenges if batch[0].is_on_chain]
-    won = facts.choose_words("came second replaced what this node already had", "followed a failed proposal won")
+    won = facts.choose_words("arrived later replaced what this node already had", "followed a failed proposal won")
     sentence = f"{format_count(len(winners), 'block')} that {won}"
     return Symptom(len(winners) / facts.span, sentence, winners)
 
@@ -57,7 +57,7 @@ def measure_challenger(facts: WindowFacts) -> Symptom:
             total = len(own) - own.index(first)
             strength = hits * math.log(0.85 / usual) + (total - hits) * math.log(0.15 / (1 - usual))
             if strength > best.value:
-                sentence = f"{hits} of the last {total} times one producer published, a rival block had just appeared"
+                sentence = f"one producer published right after a rival block {hits} of the last {total} times"
                 best = Symptom(min(strength, 20), sentence, blocks[index:])
     return best
 

@@ -46,7 +46,7 @@ def measure_longest_gap(facts: WindowFacts) -> Symptom:
     around = facts.list_around(times[index], times[index + 1])
     start = around[0].arrival if around and not index and around[0].arrival <= times[0] else times[index]
     gap = times[index + 1] - start
-    return Symptom(min(gap, 20), f"no block of the current chain arrived for {gap:.0f} block intervals", around)
+    return Symptom(min(gap, 20), f"no block on the current chain arrived for {gap:.0f} block intervals", around)
 
 
 def measure_slowest_stretch(facts: WindowFacts) -> Symptom:

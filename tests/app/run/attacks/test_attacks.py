@@ -37,7 +37,7 @@ def play(attack: Attack, is_defended: bool, minutes: int = 25, protocol: str = "
     [
         ("eclipse", "proof-of-work", 8, "the 30 coins are gone", "An honest peer has relayed the real chain"),
         ("equivocation", "proof-of-authority", 5, "signed two blocks for one turn", "was voted out"),
-        ("old-keys", "tendermint", 7, "stayed online ignore it", "trusted checkpoint. It has not been fooled"),
+        ("old-keys", "tendermint", 7, "stayed online ignore it", "trusted checkpoint. It is not fooled"),
     ],
 )
 def test_the_defence_changes_the_outcome(name: str, protocol: str, minutes: int, words: str, defended: str) -> None:

@@ -63,7 +63,7 @@ def has_succeeded(status: AttackStatus) -> bool:
 ROBBED = Promise(lambda status: status.has_succeeded and "coins are gone" in status.text, spans=20)
 NOT_ROBBED = Promise(lambda status: status.is_over and not status.has_succeeded, has_succeeded)
 SUCCEEDS = Promise(has_succeeded)
-NOT_FOOLED = Promise(says("It has not been fooled"), has_succeeded)
+NOT_FOOLED = Promise(says("It is not fooled"), has_succeeded)
 EARNS_MORE = Promise(lambda status: status.has_succeeded or "That is due to chance" in status.text, spans=1)
 
 

@@ -58,7 +58,7 @@ def test_a_finished_game_has_no_score_text() -> None:
     assert (
         describe_scores(simulation.world, simulation.now_us)
         == "Red has 0 points and 10 coins · Blue has 0 points and 10 coins. "
-        "You score a point for each second that a rival's node lacks the newest block."
+        "You score a point for each second that a rival's node is missing the newest block."
     )
     simulation.submit(PlayWarGame(0, 0))
     assert describe_scores(simulation.world, simulation.now_us) == ""

@@ -52,7 +52,7 @@ def read_wallets(world, node, at_us):
         for row in unfold(compute_account(world, node, at_us, maker).list_history()):
             if row.source != "block reward":
                 continue
-            as_uncle = re.search(r"was paid (.*) as an uncle in block (\d+)", describe_outcome(row))
+            as_uncle = re.search(r"earned (.*) as an uncle in block (\d+)", describe_outcome(row))
             assert describe_income(row).startswith("paid") == bool(as_uncle)
             if row.is_paid:
                 shown[row.block.height, maker] += row.amount
@@ -136,7 +136,7 @@ def test_a_block_may_become_an_uncle_exactly_while_miners_would_name_it(rivals, 
     mine(payer, 5)
     known = KnownChain(world, world.now_us, 0)
     assert describe_earning(known, first).endswith(ending)
-    assert "only the first block of a lost branch" in describe_earning(known, second)
+    assert "only the first block of a losing branch" in describe_earning(known, second)
 
 
 def test_a_reward_on_the_leading_side_of_a_split_is_marked():

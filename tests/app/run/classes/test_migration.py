@@ -184,7 +184,7 @@ async def test_notes_that_cannot_be_read_are_named_and_kept(old, home, questions
     await old.stop()
     damaged = home.saves.read(LAST)
     assert await read_migrated(home) == {"Ana": {"Why?": "yes"}}
-    assert f"What {path} holds of its class can't be read" in home.notices[0]
+    assert f"The class data in {path} can't be read. The file was not changed." in home.notices[0]
     assert damaged in [home.saves.read(entry.name) for entry in home.saves.get_own_entries()]
 
 

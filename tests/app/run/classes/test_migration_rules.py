@@ -159,7 +159,7 @@ def test_a_copy_of_a_record_is_taken_in_also_beside_a_damaged_one(saves, notices
     get_path(saves, "00000000").write_bytes(b"half a rec")
     [record] = migrate(saves, notices.append)
     assert (len(record.members), len(record.rounds), len(record.migrated)) == (1, 1, 1)
-    assert "This class is skipped" in notices[0]
+    assert "A class was skipped" in notices[0]
 
 
 @pytest.mark.parametrize("opened_s", [1, 3])
@@ -169,7 +169,7 @@ def test_a_malformed_copy_leaves_the_record_as_it_is(saves, notices, opened_s):
     record = build_record("Ana", opened_s=2)
     write_record(saves, record)
     assert migrate(saves, notices.append) == [record]
-    assert f"This class is skipped: {path}" in notices[0]
+    assert f"A class was skipped: {path}" in notices[0]
 
 
 def test_saves_that_cannot_be_read_are_named_and_skipped(saves, notices):
@@ -177,7 +177,7 @@ def test_saves_that_cannot_be_read_are_named_and_skipped(saves, notices):
     saves.write("odd", {"seed": 1})
     saves.write(LAST, build_noted(build_run("Ana")))
     assert len(migrate(saves, notices.append)) == 1
-    assert ["This save is skipped" in notice for notice in notices] == [True, True]
+    assert ["A save was skipped" in notice for notice in notices] == [True, True]
 
 
 @pytest.mark.parametrize("opened_s", [1, 3])
@@ -197,7 +197,7 @@ def test_malformed_notes_stay_out_of_the_record_and_keep_no_others_out(saves, no
     path = saves.write("bad", malformed)
     [record] = migrate(saves, notices.append)
     assert (len(record.rounds), is_unknown([record], malformed)) == (1, True)
-    assert notices == [f"What {path} holds of its class can't be read. The file stays as it is."]
+    assert notices == [f"The class data in {path} can't be read. The file was not changed."]
 
 
 def test_a_full_disk_only_puts_the_migration_off(saves, notices, monkeypatch):
@@ -208,7 +208,7 @@ def test_a_full_disk_only_puts_the_migration_off(saves, notices, monkeypatch):
     with monkeypatch.context() as full:
         full.setattr("os.fsync", fail)
         assert (len(migrate(saves, pytest.fail)), read_records(saves)) == (1, [])
-    assert f"The class in {path} can't get its own file" in notices[0]
+    assert f"A separate file for the class in {path} can't be created" in notices[0]
     assert len(migrate(saves, pytest.fail)) == 1
 
 

@@ -94,7 +94,7 @@ def test_a_record_of_a_later_format_is_refused_and_left_alone(saves):
 @pytest.mark.parametrize("fields", [{"id": "7A"}, {"members": "Ana"}])
 def test_a_file_with_other_content_is_damaged(saves, fields):
     write_version_1(get_path(saves, CLASS), **fields)
-    with pytest.raises(DamagedFile, match="is not the record of a class"):
+    with pytest.raises(DamagedFile, match="is not a class record"):
         read_record_file(get_path(saves, CLASS), lambda _: None)
 
 

@@ -113,7 +113,7 @@ def test_every_command_has_its_sentences():
         ("partition north-america-europe", "You cut the links between North America and Europe."),
         ("traffic 1/s", "You set the traffic to one payment a second."),
         ("set-traffic per_1000_s=1500", "You set the traffic to 1.5 payments a second."),
-        ("set-lag node=3 extra_us=2000000", "You delayed the messages of n03 by 2.0 s."),
+        ("set-lag node=3 extra_us=2000000", "You delayed n03's messages by 2.0 s."),
         ("turn-byzantine node=3 behaviour=silent", "You made n03 dishonest: it says nothing, though it runs."),
         ("pay 5 to Ana", "Your payment of 5 CR to Ana is waiting for a block."),
         ("pay 5 to Ana from Omar", "Omar's payment of 5 CR to Ana is waiting for a block."),

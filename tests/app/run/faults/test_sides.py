@@ -155,7 +155,7 @@ def test_each_side_does_what_is_said_of_it(case, text):
             "raft",
             "partition n00 n01",
             "The network is split, and 4 must vote. n02, n03 and 2 others can finalise blocks with 4 of 6 members. "
-            "n00 and n01 wait with 2 of 6 members.",
+            "n00 and n01 are waiting with 2 of 6 members.",
         ),
         ("tendermint", "stop n00 n01", "2 of 6 validators are off, and 5 must vote. The chain has halted."),
         ("tendermint", "stop all", "No node is running, so the chain has halted."),

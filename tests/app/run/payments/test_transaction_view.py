@@ -133,7 +133,7 @@ def test_either_half_of_the_miners_may_lose():
     payer = Payer("proof-of-work", "nodes.hash_rate_deviation_percent=0")
     payer.simulation.submit(c.Partition(((8, 9, 10, 11),)))
     payment = payer.send()
-    side = "That side has 67 % of the hash rate, and its blocks count only if its branch wins."
+    side = "That side has 67 % of the hash rate, and its blocks will count only if its branch wins."
     assert explain(payer.view(payment)).endswith(side)
     payer.simulation.submit(c.Partition(((9, 10, 11),)))
     assert payer.view(payment).obstacle is None
@@ -375,7 +375,7 @@ def test_what_a_transaction_did_is_said_from_its_sender_s_side():
     assert describe_deed(own, holders) == "Ana moved 1 CR within one account"
     assert (own.is_to_self, own.compute_change(payer.address)) == (True, 0)
     failed = payer.include(payer.call(REVERTS, coins=0))
-    assert describe_deed(failed, holders, function="rob") == "Ana's call of rob failed"
+    assert describe_deed(failed, holders, function="rob") == "Ana's call to rob failed"
 
 
 @pytest.mark.parametrize("protocol", ["tendermint", "raft", "delegated-proof-of-stake", "proof-of-work"])

@@ -105,7 +105,7 @@ def test_warns_of_the_twin_of_any_known_address(relation):
     warning = warn(Transfer(TWIN, 1), **{relation: [SHOP]})["look-alike"]
     assert warning.is_serious
     assert warning.lookalikes == (encode_address(TWIN), encode_address(SHOP))
-    assert ("that of Shop" in warning.text) == (relation == "labels")
+    assert ("the address of Shop" in warning.text) == (relation == "labels")
 
 
 @pytest.mark.parametrize("relation", ["paid", "approved", "own", "labels"])

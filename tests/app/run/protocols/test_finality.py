@@ -28,7 +28,7 @@ from chain.simulation.simulation import Simulation
 from chain.units import SECOND, TimeUs
 
 WORDS = {
-    "proof-of-work": (Finality.DEPTH, "final by depth", "faster than all others"),
+    "proof-of-work": (Finality.DEPTH, "final by depth", "faster than all other miners"),
     "ghost": (Finality.DEPTH, "final by depth", "subtree"),
     "proof-of-authority": (Finality.DEPTH, "final by depth", "partition"),
     "proof-of-stake": (Finality.ECONOMIC, "finalized", "a third of all stake"),
@@ -89,7 +89,7 @@ def test_blocks_are_found_under_proof_of_work_and_proposed_otherwise(protocol: s
     }
     is_mined = protocol in ("proof-of-work", "ghost")
     assert fields["node"].label == ("found by" if is_mined else "proposed by")
-    assert (fields["nonce"].note == "found by trying") is is_mined
+    assert (fields["nonce"].note == "found by guessing") is is_mined
 
 
 @pytest.mark.parametrize("protocol", WORDS)
@@ -210,7 +210,7 @@ def test_a_stopped_leader_is_replaced() -> None:
     simulation.run_until(TimeUs(120 * SECOND))
     after = get_log(simulation.world).events[-1]
     assert after.node != leader
-    assert "leads, in term" in after.text
+    assert "is the leader in term" in after.text
 
 
 def test_a_past_leader_is_inferred_from_its_blocks() -> None:

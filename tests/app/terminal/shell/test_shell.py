@@ -281,7 +281,7 @@ async def test_marks_bookmarks_and_faults_on_the_timeline(start_still: Any) -> N
         app.play(10)
         marks = app.screen.query_one(TransportBar).view.marks
         assert {mark.kind for mark in marks} >= {"bookmark", "attack"}
-        assert "You cut all links of n03." in [mark.label for mark in marks]
+        assert "You cut all links to n03." in [mark.label for mark in marks]
 
 
 async def test_branching_continues_from_the_past(start_still: Any) -> None:

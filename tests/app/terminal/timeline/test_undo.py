@@ -186,13 +186,13 @@ def test_under_every_protocol_the_new_future_is_the_old_one_without_the_payment(
     paid.submit(TakeNode(3, "Ana", b"a" * 20))
     assert list_left_behind(paid, undoing, 2) == [
         "2 scheduled payments",
-        "What your students have done since: 1 action",
+        "1 later action by your students",
     ]
 
 
 @pytest.mark.parametrize("is_served", [False, True])
 def test_a_newcomers_first_coins_are_no_action_of_the_teacher(is_served):
-    joining = [] if is_served else ["What your students have done since: 1 action"]
+    joining = [] if is_served else ["1 later action by your students"]
     payer = Payer()
     payment = payer.send()
     session = Session(payer.simulation, is_served=is_served)

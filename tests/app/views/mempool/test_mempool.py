@@ -67,7 +67,7 @@ def test_a_queued_transaction_shows_why_its_predecessor_waits() -> None:
     mempool = get_mempool(payer.world, NodeId(0), payer.simulation.now_us)
     table = build_waiting_table(payer.world, Holders(payer.world), mempool, ())
     why = table.explain(next(entry for entry in table.items if entry.signed.id == last))
-    assert why.text.startswith("It has nonce 2 and is waiting for nonce 1, which is held up. It may cost 70.0")
+    assert why.text.startswith("It has nonce 2 and is waiting for nonce 1, which is held up. It could cost up to 70.0")
 
 
 def test_a_quote_counts_the_transactions_ahead(story: Any) -> None:

@@ -159,4 +159,4 @@ async def test_both_screens_go_back_and_name_their_moment_until_then(start_still
         assert view.get_curve().label == "height"
         session.seek(0)
         await settle(app)
-        await app.wait_until(lambda: "There is no block yet" in app.get_text())
+        await app.wait_until(lambda: "There are no blocks yet" in app.get_text())

@@ -93,7 +93,7 @@ async def test_a_click_on_a_picture_selects_its_experiment_and_another_starts_it
         await pilot.press("6")
         await app.wait_until(lambda: all(sketch.title in app.get_text() for sketch in read_sketches()))
         for _ in range(2):
-            await pilot.click(offset=app.find_text("Which one is final"))
+            await pilot.click(offset=app.find_text("Which reaches finality"))
         await app.wait_until(lambda: "duration of each run" in app.get_text())
 
 

@@ -282,7 +282,7 @@ async def test_a_user_stakes_votes_for_two_nodes_and_withdraws(tmp_path: Path, s
         assert {record.origin for record in world.tree.records[-9:]} == {0, 4, 5}
 
         find_button(app, "Vote").press()  # n05 has it already
-        await player.until(lambda: any("does not approve yet" in notice for notice in app.notices), "refused")
+        await player.until(lambda: any("is already voting for" in notice for notice in app.notices), "refused")
         await choose_member(player, 4)
         find_button(app, "Unvote").press()
         await agree(player)

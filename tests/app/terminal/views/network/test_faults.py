@@ -31,11 +31,11 @@ async def test_a_verb_and_then_whom_start_a_fault_whose_preview_is_true(start_st
         assert "Cut off: which nodes?" in read(app)
         assert list_titles(app)[:2] == ["n00", "Half of the nodes"]
         await pilot.press(*"half")
-        assert read(app).count("others wait with 6 of 12 members.") == 2
+        assert read(app).count("others are waiting with 6 of 12 members.") == 2
         await pilot.press("enter")
         assert list_started(app) == ["partition half"]
         await pilot.press("c")
-        assert read(app).count("others wait with 6 of 12 members.") == 2
+        assert read(app).count("others are waiting with 6 of 12 members.") == 2
         await pilot.press("f")
         assert list_titles(app)[:3] == ["Heal partition half", "Heal everything", "Cut off"]
 
@@ -43,7 +43,7 @@ async def test_a_verb_and_then_whom_start_a_fault_whose_preview_is_true(start_st
 async def test_nodes_can_be_typed_in_either_list_and_escape_leads_back(start_still):
     async with start_still((80, 24), 5, RAFT) as (app, pilot):
         await pilot.press("f", *"partition n00 n01")
-        assert "n00 and n01 wait with 2 of 12 members." in read(app)
+        assert "n00 and n01 are waiting with 2 of 12 members." in read(app)
         await pilot.press("enter", "f", *"slow", "enter", "escape")
         assert "Start or heal a fault" in read(app)
         await pilot.press(*"stop", "enter", *"n04 n05 for 1m", "enter")

@@ -103,10 +103,10 @@ def test_an_anchor_goes_from_pending_to_final_and_verifies() -> None:
         for at_us in (first.sent_us, simulation.now_us)
     ]
     assert states == ["◔ on its way", "✔ final there"]
-    assert "on its way" in explain_anchor(world, first, first.sent_us).text
+    assert "has not been included" in explain_anchor(world, first, first.sent_us).text
     why = explain_anchor(world, first, simulation.now_us)
     assert all(name.startswith("✓") for name, _ in why.numbers)
-    assert "Every step holds" in why.text
+    assert "All checks passed" in why.text
 
 
 def test_refusals_accumulate_as_history_grows() -> None:
@@ -138,7 +138,7 @@ def test_the_public_chain_shows_which_header_holds_each_anchor() -> None:
     held = [row[2].text.removeprefix("private ") for row in rows if row[2].text != "–"]
     assert {int(name.strip("# ")) for names in held for name in names.split(",")} == anchored
     holding = next(index for index, row in enumerate(rows) if row[2].text != "–")
-    assert "Every step holds" in table.get_why(holding).text
+    assert "All checks passed" in table.get_why(holding).text
     bare = next(index for index, row in enumerate(rows) if row[2].text == "–")
     block = public.tree.get_ancestor(public.get_canonical(at_us), height - bare)
     assert dict(table.get_why(bare).numbers)["hash"] == block.hash.hex()
@@ -239,7 +239,7 @@ async def test_an_anchor_is_verified_and_exported(start_still: Start, tmp_path: 
         await pilot.press("end", "enter")
         await pilot.pause()
         assert isinstance(app.screen, ExplanationModal)
-        assert "Every step holds" in app.get_text()
+        assert "All checks passed" in app.get_text()
         await pilot.press("escape", "e")
         await pilot.pause()
         assert isinstance(app.screen, Dialog)
