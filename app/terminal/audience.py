@@ -42,7 +42,8 @@ class Audience(ChainroomApp):
         self._commands: list[CommandEntry] = []
         self._page = ""
         self._lesson: Any = None  # the position on the lesson's own screen
-        self._moment: tuple[TimeUs, int] | None = None  # time and event count at which the other program is paused
+        self._standstill: dict[str, Any] | None = None
+        """The latest line, if the other program's run stands still there and this one has yet to arrive."""
 
     def _build_session(self) -> Session:
         """Build the run from the journal. Raises MissingFile."""
@@ -91,18 +92,36 @@ class Audience(ChainroomApp):
         is_live = view["cursor_us"] is None
         session.speed = view["speed"]
         session.is_playing = session.due_us >= session.now_us if is_live else view["is_playing"]
-        self._moment = (line["end_us"], line["steps"]) if is_live and not view["is_playing"] else None
-        if view["cursor_us"] is not None:
-            session.seek(view["cursor_us"])
-        elif not session.is_live:
+        self._standstill = None if is_live and view["is_playing"] else line
+        if is_live and not session.is_live:
             session.go_live()
-        if self.is_for_projector and view.get("slide") in range(len(session.bookmarks)):
-            step = play_to_slide if view["is_playing"] else go_to_slide
-            step(session, session.bookmarks[view["slide"]])
-        if session.due_us - session.now_us > LATE_S * session.speed * SECOND:
+        if session.due_us - session.now_us > (LATE_S * session.speed * SECOND if is_live else 0):
             session.catch_up_us = session.due_us
         self._page = view["page"] if self.is_for_projector else ""
         self._lesson = view.get("lesson") if self.is_for_projector else None
+
+    def follow_captions(self, *, is_asked: bool = False) -> None:
+        """Put the cursor in place first. Catching up leaves it at the end, which the audience must not see yet."""
+        self._arrive(self.run_shown)
+        super().follow_captions(is_asked=is_asked)
+
+    def _arrive(self, session: Session) -> None:
+        """Stop at the same event as the other program, and show its moment and caption."""
+        line = self._standstill
+        if line is None or session.catch_up_us is not None or session.is_busy or session.now_us < (session.due_us or 0):
+            return
+        self._standstill = None
+        session.simulation.run_until(line["end_us"], line["steps"] - session.simulation.world.kernel.steps)
+        view = line["view"]
+        session.is_playing = view["is_playing"]
+        if view["cursor_us"] is None:
+            session.go_live()
+        else:
+            session.due_us = session.now_us  # a cursor that plays up to the end waits there
+            session.seek(view["cursor_us"])
+        if self.is_for_projector and view.get("slide") in range(len(session.bookmarks)):
+            step = play_to_slide if view["is_playing"] else go_to_slide
+            step(session, session.bookmarks[view["slide"]])
 
     def start_clock(self) -> None:
         """Start following the journal."""
@@ -127,12 +146,7 @@ class Audience(ChainroomApp):
                 self.show_notice(str(error), "warning")
             session.is_playing = False
             return
-        if self._moment is not None and session.now_us >= (session.due_us or 0):
-            (end_us, steps) = self._moment
-            self._moment = None
-            session.simulation.run_until(end_us, steps - session.simulation.world.kernel.steps)
-            session.go_live()
-            session.is_playing = False  # more events may follow in the same microsecond
+        self._arrive(session)
         self._mirror_lesson()
         if self._page and self._lesson is None and self.home.get_view() is not self.home.get_view(self._page):
             self.action_go(self._page)

@@ -320,7 +320,7 @@ def _describe_loss(world: World, undone: set[BlockRecord], at_us: TimeUs) -> str
     which, pronoun = ("other one", "it") if len(tips) == 1 else ("others", "they")
     return (
         f"All nodes follow one chain again. The {which} lost: {plural(len(undone), 'block is', 'blocks are')} undone, "
-        f"the {coins} coins earned there are {gone}, and payments that only {pronoun} included are pending again."
+        f"the {coins} coins earned there are {gone}, and any payments that only {pronoun} included are pending again."
     )
 
 

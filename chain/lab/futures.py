@@ -139,7 +139,7 @@ _RESERVATIONS: Final = {
 def describe_reservations(facts: Mapping[str, int], count: int) -> list[str]:
     """Return a sentence for each outcome that limits what the answer says."""
     return [
-        sentence.format("these futures" if facts[name] == count and name == "unhealed" else f"{facts[name]} of them")
+        sentence.format("all of them" if facts[name] == count else f"{facts[name]} of them")
         for name, sentence in _RESERVATIONS.items()
         if facts.get(name)
     ]
@@ -147,7 +147,10 @@ def describe_reservations(facts: Mapping[str, int], count: int) -> list[str]:
 
 def describe_answer(summary: Mapping[str, Any]) -> str:
     """Return the answer of ``summarize`` with its reservations, as sentences."""
-    reservations = describe_reservations(summary["facts"], summary["count"])
+    facts = summary["facts"]
+    reservations = describe_reservations(facts, summary["count"])
+    if facts["fork"] and facts["confirmed"]:
+        reservations.append("An undone payment doesn't count as reversed if another block includes it again.")
     return " ".join([f"{summary['answer'].capitalize()}.", *reservations])
 
 

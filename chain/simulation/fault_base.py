@@ -133,7 +133,9 @@ def read_span(text: str) -> int:
 
 def _check_span(name: str, text: str, span_us: int, max_us: int) -> None:
     if not 1 <= span_us <= max_us:
-        raise InvalidInput(name, text, "a span of up to a day, but not 0")
+        limit = " and at most a day" if max_us == DAY else ""
+        sentence = f"The time must be longer than zero{limit}."
+        raise InvalidInput(name, text, "a span of up to a day, but not 0", sentence=sentence)
 
 
 def find_faults(world: World, at_us: int) -> list[ActiveFault]:

@@ -51,7 +51,7 @@ def test_a_long_list_with_an_alternative_offers_only_the_closest_names():
     [
         ("partition", "for = 30", 'event[0].for needs a unit, such as "30s" or "30m".'),
         ("partition", 'for = "soon"', "event[0].for can't be 'soon'."),
-        ("partition", 'for = "0s"', "event[0].for can't be '0s'."),
+        ("partition", 'for = "0s"', "event[0].for: The time must be longer than zero."),
         ("lag", "by = 3", 'event[0].by needs a unit, such as "3s" or "3m".'),
     ],
 )

@@ -2,13 +2,14 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import chain, pairwise
 from typing import Any, Final, NamedTuple
 
 import msgspec
 
 _NOUNS: Final = {
     "request-coins": "faucet request",
-    **dict.fromkeys(("double-spend", "turn-byzantine", "reorg"), "attack"),
+    **dict.fromkeys(("double-spend", "reorg"), "attack"),
 }
 """By the names of commands in a save."""
 _COUNTED: Final = ("payment", "transaction", "attack", "change", "bookmark")
@@ -25,14 +26,23 @@ class SavedCommand(NamedTuple):
     command: Mapping[str, Any]
     replaced: Mapping[str, Any] | None = None
     """The previous payment with the same sender and nonce, which this one may speed up or cancel."""
+    is_repeat: bool = False
+    """Whether it does to one more node what the command before it did, as when a cartel begins or ends an attack."""
+
+    @property
+    def is_counted(self) -> bool:
+        """Whether it is a payment, attack or change of its own."""
+        return self.replaced is None and not self.is_repeat
 
 
 def name_saved_commands(commands: Iterable[Mapping[str, Any]]) -> Iterator[SavedCommand]:
     """Yield each command of a save with its noun. Raises KeyError or TypeError if one is damaged."""
     latest_payments: dict[str, Mapping[str, Any]] = {}
-    for command in commands:
-        if command["command"] == "turn-byzantine" and command.get("behaviour") == "honest":  # ends an attack
-            yield SavedCommand("change", command)
+    for previous, command in pairwise(chain([{}], commands)):
+        if command["command"] == "turn-byzantine":
+            behaviour = command.get("behaviour")
+            is_same = previous.get("command") == "turn-byzantine" and previous.get("behaviour") == behaviour
+            yield SavedCommand("change" if behaviour == "honest" else "attack", command, is_repeat=is_same)
         elif command["command"] != "submit-transaction":
             yield SavedCommand(_NOUNS.get(command["command"], "change"), command)
         elif identity := _identify_payment(command["transaction"]):
@@ -69,7 +79,7 @@ def describe_activity(document: Mapping[str, Any]) -> str | None:
     """Return what was done in a run. None if nothing was, or the run is damaged."""
     try:
         commands = name_saved_commands(entry["command"] for entry in document["commands"])
-        counts = Counter(saved.noun for saved in commands if saved.replaced is None)
+        counts = Counter(saved.noun for saved in commands if saved.is_counted)
         counts["bookmark"] = len(document["bookmarks"])
     except (KeyError, TypeError):
         return None

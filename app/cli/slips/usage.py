@@ -100,6 +100,8 @@ def _write_option(name: str, context: click.Context) -> str:
 def _explain_unknown_option(name: str, context: click.Context, line: TypedLine) -> str:
     bundles = (word for word in line.words if re.match(r"-\w", word) and name[1] in word)  # click reads -help as -h -e
     whole = next(bundles, name).partition("=")[0] if len(name) == 2 else name
+    if name[1].isdecimal() and _list_arguments(context):
+        return f"This command doesn't accept negative numbers. Example: {_write_example(context)}"
     names = [name for option in _list_options(context) for name in option.opts if name.startswith("--")]
     near = find_nearest(whole, names)
     fact = f"There is no option {format_value(whole if near else name)}"

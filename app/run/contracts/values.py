@@ -181,7 +181,8 @@ def _parse_bytes(kind: Elementary, text: str) -> bytes:
 
 
 def _refuse(kind: AbiType, text: str, allowed: str, advice: str = "") -> InvalidInput:
-    name, value = name_type(kind), clean(text, 60)
+    name = name_type(kind)
+    value = clean(text, 60)
     problem = f"'{value}' is not a valid {name}." if value else "The value is missing."
     sentence = f"{problem} {advice or f'Enter {allowed}.'}"
     return InvalidInput(f"value of type {name}", value, allowed, sentence=sentence)

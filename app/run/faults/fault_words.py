@@ -43,10 +43,10 @@ VERBS: Final = {
     "traffic": Verb("Flood with payments", synonyms="spam, load, congestion"),
     "crash": Verb("Crash", "switched off, and the mempool is lost", "outage"),
     "eclipse": Verb("Surround", "attackers take over the links"),
-    "churn": Verb("Let come and go"),
-    "clock-skew": Verb("Set clocks wrong", synonyms="time"),
+    "churn": Verb("Connect intermittently", synonyms="let come and go"),
+    "clock-skew": Verb("Shift clocks", synonyms="time, set clocks wrong"),
     "block-size": Verb("Change the block size", "the block size limit changes", "hard fork, soft fork"),
-    "collude": Verb("Let collude", "they vote for two rival blocks"),
+    "collude": Verb("Start a collusion", "they vote for two rival blocks", "let collude"),
     "old-keys": Verb("Sell old keys", "the buyer signs a second history"),
     "long-range": Verb("Fool a newcomer", "it is shown a second history"),
 }

@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Final, Literal, NamedTuple
 
 from app.run.blocks.heads import get_canonical, get_node_head
-from app.run.faults.liveness import Liveness, get_groups, get_interval_us
+from app.run.faults.liveness import Liveness, get_groups, get_interval_us, list_colluders
 from app.run.reasons import Turnout
 from chain.access import Right
 from chain.consensus.base import Finality
@@ -20,7 +20,6 @@ from chain.consensus.proof_of_authority import CliqueState
 from chain.consensus.snowman import SnowmanRules
 from chain.network.topology import IntArray
 from chain.simulation import commands as c
-from chain.simulation.fault_base import find_faults
 from chain.simulation.faults import foresee_groups
 from chain.simulation.halts import HALTED_INTERVALS
 from chain.simulation.world import World
@@ -69,7 +68,7 @@ class Side(NamedTuple):
 def list_sides(world: World, at_us: TimeUs) -> list[Side]:
     """Return the sides at a time, the strongest first. There is none if all nodes are off."""
     online = world.network.links.get_online(at_us).tolist()
-    return _build_sides(world, at_us, online, get_groups(world, at_us), _list_colluders(world, at_us))
+    return _build_sides(world, at_us, online, get_groups(world, at_us), list_colluders(world, at_us))
 
 
 def foresee_sides(world: World, fault: c.Fault) -> list[Side] | None:
@@ -78,7 +77,7 @@ def foresee_sides(world: World, fault: c.Fault) -> list[Side] | None:
         return None
     now_us = world.now_us
     online, groups = foresee_groups(world, fault)
-    colluders = _list_colluders(world, now_us)
+    colluders = list_colluders(world, now_us)
     if isinstance(fault, c.Collude):
         colluders.update(fault.find_target(world).nodes)
     sides = _build_sides(world, now_us, online, groups, colluders)
@@ -88,11 +87,6 @@ def foresee_sides(world: World, fault: c.Fault) -> list[Side] | None:
 def is_disrupted(sides: Sequence[Side]) -> bool:
     """Return whether the network is split, or its blocks or their finality are held up."""
     return len(sides) != 1 or sides[0].course not in GOING
-
-
-def _list_colluders(world: World, at_us: TimeUs) -> set[int]:
-    faults = find_faults(world, at_us)
-    return {node for fault in faults if isinstance(fault.command, c.Collude) for node in fault.nodes}
 
 
 def _build_sides(world: World, at_us: TimeUs, online: list[int], groups: IntArray, colluders: set[int]) -> list[Side]:

@@ -104,8 +104,8 @@ def _iter_safety_notes(notes: Notes) -> Iterator[str]:
         else:
             yield f"{len(thefts)} double spends succeeded: merchants lost payments despite waiting up to {waited}."
     if count := notes["displaced_payments"]:
-        payments = plural(count, "payment")
-        yield f"Double spending undid {payments} that had been confirmed on a competing branch."
+        payments = plural(count, "confirmed payment")
+        yield f"A fork permanently undid {payments} whose nonce was used for something else on the winning branch."
     if count := notes["rewritten_blocks"]:
         yield f"History was rewritten: a branch signed with old keys replaced {plural(count, 'block')}."
 

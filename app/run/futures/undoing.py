@@ -10,10 +10,12 @@ from app.run.address_holders import Holders
 from app.run.blocks.movements import read_transfer
 from app.run.commands.command_counts import join_parts
 from app.run.commands.command_words import name_command
+from app.run.payments.transaction_view import TransactionViews, find_submission
 from app.run.session import FOUND, Session
 from chain.ledger.actions import Call, Create, Transfer
 from chain.ledger.transaction import SignedTransaction, Transaction, decode_transaction
 from chain.simulation.commands import Command, LeaveNode, RequestCoins, SubmitTransaction, TakeNode
+from chain.simulation.world import World
 from chain.units import Hash, TimeUs
 
 MAX_NAMED: Final = 4
@@ -78,7 +80,7 @@ def find_latest_signed(session: Session, senders: frozenset[bytes]) -> Hash | No
     return next(own, None)
 
 
-def name_payment(undoing: Undoing, holders: Holders) -> str:
+def name_undone_payment(undoing: Undoing, holders: Holders) -> str:
     """Return ``the payment to Omar``, also for tokens."""
     action = undoing.signed.transaction.action
     transfer = read_transfer(action)
@@ -103,7 +105,7 @@ def list_left_behind(session: Session, undoing: Undoing, scheduled: int, holders
     if session.is_served:  # the class takes its seats along
         later = [command for command in later if not isinstance(command, TakeNode | LeaveNode)]
     own = [command for command in later if not _is_by_student(command, students)]
-    lines = [name_command(world, command, holders=holders) for command in own[:MAX_NAMED]]
+    lines = [_name_later(world, command, holders) for command in own[:MAX_NAMED]]
     bookmarks = [mark for mark in session.bookmarks if mark.time_us > undoing.at_us and FOUND not in mark.values]
     counts = {
         "more action": len(own) - len(lines),
@@ -115,6 +117,20 @@ def list_left_behind(session: Session, undoing: Undoing, scheduled: int, holders
     if by_students := len(later) - len(own):
         lines.append(f"{plural(by_students, 'later action')} by your students")
     return lines
+
+
+def _name_later(world: World, command: Command, holders: Holders | None) -> str:
+    """Return a command's name. A transaction that pays nobody must not read like a payment."""
+    name = name_command(world, command, holders=holders)
+    if not isinstance(command, SubmitTransaction):
+        return name
+    submission = find_submission(world, decode_transaction(command.transaction).id, world.now_us)
+    if submission is None:  # a replay hasn't reached it yet
+        return name
+    view = TransactionViews(world, world.now_us, submission.origin).get(submission)
+    if view.cancelled is not None:
+        name = "Cancel a payment"
+    return f"{name} ({view.state})" if view.is_void or view.has_failed else name
 
 
 def _drop_welcome_gifts(commands: list[Command], newcomers: set[bytes]) -> list[Command]:

@@ -282,7 +282,7 @@ def _draw_slots(board: Board, at: _Epoch) -> None:
         votes = [_build_vote(board, at, slot, index) for index in at.duties.committees[slot - at.first]]
         return [_build_proposal(at, slot), *votes]
 
-    legend = "■ block  ✕ missed  ● voted head and target  ◆ other branch  ◔ on its way  ◌ due  ! contradicts itself"
+    legend = "■ block  ✕ missed  ● voted head and target  ◆ other branch  ◔ not heard  ◌ due  ! contradicts itself"
     headings = ("block", *("vote" for _ in range(max(map(len, at.duties.committees), default=0))))
     title = f"Epoch {at.number}: blocks and votes, as heard by {board.viewer}"
     board.draw(
@@ -336,7 +336,7 @@ def _build_vote(board: Board, at: _Epoch, slot: int, index: int) -> GridCell:
     if heard:
         return GridCell(*_describe_vote(board, at, name, heard[0]), entity)
     if sent:
-        return GridCell(f"{name}◔", "pending", f"{name}'s vote is on its way to {board.viewer}.", entity)
+        return GridCell(f"{name}◔", "pending", f"{name}'s vote has not reached {board.viewer}.", entity)
     if slot < at.slot:
         return GridCell(f"{name}✕", "bad", f"No vote was received from {name} for slot {slot}.", entity)
     return GridCell(f"{name}◌", "pending" if slot == at.slot else "muted", f"{name} votes in slot {slot}.", entity)

@@ -183,7 +183,7 @@ def _draw_votes(board: Board, at: _Height) -> None:
         spots = [_build_vote(board, at, kind, round_, index) for kind, round_ in kinds]
         return [*spots, lock_cell]
 
-    legend = "pv prevote  pc precommit  ● for the block  ○ nil  ◔ on its way  · none  ◆ locked  ! two votes  ▸ proposes"
+    legend = "pv prevote  pc precommit  ● for the block  ○ nil  ◔ not heard  · none  ◆ locked  ! two votes  ▸ proposes"
     abbreviations = {PREVOTE: "pv", PRECOMMIT: "pc"}
     headings = [f"{abbreviations[kind]}{round_}" for kind, round_ in kinds]
     decided = " (decided)" if at.number <= board.head.height else ""
@@ -220,7 +220,7 @@ def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -
             )
         return GridCell("●", "good", f"{name} sent a {kind} for {shorten_hash(heard[0].value)} {when}{after}.", entity)
     if sent:
-        return GridCell("◔", "pending", f"The {kind} from {name} {when} is on its way to {board.viewer}.", entity)
+        return GridCell("◔", "pending", f"The {kind} from {name} {when} has not reached {board.viewer}.", entity)
     return GridCell("·", "muted", f"There is no {kind} from {name} {when} yet.", entity)
 
 

@@ -21,7 +21,13 @@ from app.terminal.views.explorer.safety import SafetyChart
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.explorer.transaction_safety import get_samples, list_steps
-from app.views.lab.captions import describe_followed, describe_left_out, describe_setup, join_sentences, name_time
+from app.views.lab.captions import (
+    describe_followed,
+    describe_left_out,
+    describe_setup,
+    format_clock_seconds,
+    join_sentences,
+)
 from app.views.lab.cluster import WorkInterrupted
 from app.views.lab.experiments import FUTURES, SIZE_KEY, SIZES, SPIES, summarize_futures, summarize_sizes
 from app.views.lab.workers import work_on
@@ -80,10 +86,10 @@ async def sample_futures(app: WalletProgram) -> None:
                 app.show_notice(join_sentences(f"{count} futures were simulated.", *reservations), "warning")
             return
     until_us = TimeUs(at_us + span_us)
-    app.show_notice(f"Simulating {COUNT} futures up to {name_time(until_us)}.")
+    app.show_notice(f"Simulating {COUNT} futures up to {format_clock_seconds(until_us)}.")
     results = work_on([Future(document, at_us, until_us, number) for number in range(COUNT)], run_future)
     later = (entry for entry in session.simulation.list_commands() if entry.time_us > at_us)
-    setup = f"Simulated: this run, continued from {name_time(at_us)} to {name_time(until_us)}."
+    setup = f"Simulated: this run, continued from {format_clock_seconds(at_us)} to {format_clock_seconds(until_us)}."
     left_out = describe_left_out(session.simulation.world, later)
     found = []
     session.results[FUTURES] = ExperimentResult(f"Simulating {COUNT} futures: 0 finished.")
@@ -98,7 +104,7 @@ async def sample_futures(app: WalletProgram) -> None:
     text = join_sentences(answer, setup, left_out)
     session.results[FUTURES] = summarize_futures(summary, text)
     if session is not app.run_shown or page is not app.screen:  # a dialog would take what is typed there
-        app.show_notice(f"{answer} The chart for that run is in the Lab.")
+        app.show_notice(f"{answer} The chart for that run is in the Lab.", is_answer=True)
         return
     app.push_screen(TextDialog("A hundred futures", text, draw_fan(summary), file_name="futures.txt"))
 
@@ -149,7 +155,7 @@ async def _sample_payment(
 def draw_fan(summary: dict[str, Any]) -> str:
     """Return a text diagram of the outcomes, with lengths in proportion to their probability."""
     asked, hits = next(iter(summary["facts"].items()))
-    start = f"{name_time(round(summary['at_seconds'] * SECOND))} ●━"
+    start = f"{format_clock_seconds(round(summary['at_seconds'] * SECOND))} ●━"
     ways = [("┳", hits, QUESTIONS[asked])]
     if undecided := summary["facts"].get("undecided", 0):
         ways.append(("┣", undecided, "it is still undecided"))
@@ -189,7 +195,7 @@ async def enlarge_blocks(app: Program) -> None:
     while (result := await _wait_for_next(results, session, SIZES)) is not None:
         rows.append(result.row)
         notes += [f"{refusal.rstrip('.')}." for refusal in result.refusals]
-        progress = f"Only {len(rows)} of {len(trials)} runs have finished." if len(rows) < len(trials) else ""
+        progress = f"Runs finished so far: {len(rows)} of {len(trials)}." if len(rows) < len(trials) else ""
         session.results[SIZES] = summarize_sizes(rows, network, join_sentences(progress, *notes))
         app.show()
 

@@ -3,7 +3,14 @@
 from typing import Final
 
 from app.base.entities import Entity
-from app.run.futures.undoing import ONLY_HERE, Undoing, find_latest_signed, find_undoing, list_left_behind, name_payment
+from app.run.futures.undoing import (
+    ONLY_HERE,
+    Undoing,
+    find_latest_signed,
+    find_undoing,
+    list_left_behind,
+    name_undone_payment,
+)
 from app.run.names import name_run
 from app.terminal.shell.forms import Dialog, Form, Refused
 from app.terminal.shell.keys_in_force import describe_way, find_target
@@ -47,7 +54,7 @@ async def undo_selected(app: WalletProgram) -> None:
     session = app.run_shown
     undoing = plan_undoing(app, find_target(app.screen, "thing.undo"))
     holders = get_holders(app, app.world)
-    payment = name_payment(undoing, holders)
+    payment = name_undone_payment(undoing, holders)
     gives_up_name = session.is_served and session.class_name  # the class takes it along
     left = "the run with the payment" if gives_up_name else f"“{name_run(session)}”"
     if lines := list_left_behind(session, undoing, len(app.payments.get_scheduled()), holders):

@@ -39,6 +39,7 @@ from chain.wallet.mnemonic import (
     WrongChecksum,
     check_phrase,
     find_nearest_words,
+    name_language,
     split_words,
 )
 from chain.wallet.secret import Secret
@@ -184,8 +185,8 @@ class PhraseFields(Vertical):
         """Describe an unknown word. Presenter mode omits the word itself and similar ones."""
         near = ", ".join(map(unify, find_nearest_words(word, self.language)))
         if self.app.is_presenting:
-            return f"Word {number} is not in the {self.language} list."
-        return f"Word {number}, '{clean(word, 24)}', is not in the {self.language} list." + (
+            return f"Word {number} is not in the {name_language(self.language)} list."
+        return f"Word {number}, '{clean(word, 24)}', is not in the {name_language(self.language)} list." + (
             near and f" Similar words: {near}"
         )
 

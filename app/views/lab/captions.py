@@ -31,7 +31,7 @@ _ATTACK_NAMES: Final[dict[type, str]] = {
 }
 
 
-def name_time(time_us: int) -> str:
+def format_clock_seconds(time_us: int) -> str:
     """Return a time to the second."""
     return format_clock(time_us)[:-4]
 
@@ -43,7 +43,7 @@ def name_fault(world: World, command: c.Command) -> str:
 
 def _name_step(world: World, step: FaultStep) -> str:
     name = f"Heal {write_fault(step.ended.command)}" if step.ended else name_fault(world, step.command)
-    return f"“{name}” at {name_time(step.time_us)}"
+    return f"“{name}” at {format_clock_seconds(step.time_us)}"
 
 
 def _join(names: Sequence[str]) -> str:
@@ -79,7 +79,9 @@ def describe_left_out(world: World, entries: Iterable[c.CommandEntry]) -> str:
             faults.append(_name_step(world, FaultStep(entry.time_us, command)))
         else:
             others += 1
-    names = [f"{name} by {join_names(nodes)} at {name_time(at_us)}" for (name, at_us), nodes in attackers.items()]
+    names = [
+        f"{name} by {join_names(nodes)} at {format_clock_seconds(at_us)}" for (name, at_us), nodes in attackers.items()
+    ]
     names += faults
     if others:
         kind = "other" if names else "manual"
@@ -99,7 +101,7 @@ def describe_comparison(world: World, comparison: Comparison, entries: Sequence[
     seed = scenario.seed if comparison.seed is None else comparison.seed
     applied = [step for index, step in enumerate(comparison.faults) if index in comparison.applied]
     others = (entry for entry in entries if not (begins_fault(entry.command) or ends_fault(entry.command)))
-    progress = f"Only {len(comparison.scores)} of {len(comparison.protocols)} protocols have finished."
+    progress = f"Protocols finished so far: {len(comparison.scores)} of {len(comparison.protocols)}."
     sentences = (
         describe_setup(scenario, seed, comparison.until_us),
         "" if comparison.is_done else progress,
@@ -147,7 +149,7 @@ def describe_followed(start: Simulation, holders: Holders) -> str:
         amount = str(tokens.tokens)
         recipients = [tokens.other] if tokens.other else []
     payer = holders.describe(view.sender)
-    sent = f"sent at {name_time(record.submitted_us)}"
+    sent = f"sent at {format_clock_seconds(record.submitted_us)}"
     if not recipients:
         return f"The futures follow the transaction that {payer} {sent}."
     payees = join_names([*map(holders.describe, recipients)])

@@ -18,7 +18,7 @@ from app.run.faults.byzantine import list_dishonest
 from app.run.faults.healing import find_cure
 from app.run.faults.liveness import is_halted
 from app.run.faults.sides import list_sides
-from app.views.lab.captions import join_sentences, name_fault, name_time
+from app.views.lab.captions import format_clock_seconds, join_sentences, name_fault
 from app.views.lab.scoreboard import Score, describe_failed_runs, describe_noted_runs, has_failed, name_protocol
 from chain.lab.fault_plan import begins_fault, ends_fault
 from chain.lab.futures import PAYMENT_FACTS
@@ -63,7 +63,7 @@ def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
             )
         halt = _describe_halt(world, attack.since_us, moment_us)
         caption = join_sentences(
-            halt, f"Measured in this run, where the attack began at {name_time(attack.since_us)}.", scope
+            halt, f"Measured in this run, where the attack began at {format_clock_seconds(attack.since_us)}.", scope
         )
         return ExperimentResult(f"{attack.text}\n{caption}", bars, "payments per block" if attack.censors else "")
     return None
@@ -153,10 +153,11 @@ def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
     others = [name_fault(world, other) for began_us, other in faults if _find_end_us(world, other, began_us) > since_us]
     text = join_sentences(
         f"The last fault was: {name_fault(world, fault)}.",
-        f"It ended at {name_time(end_us)}." if end_us <= at_us else "",
+        f"It ended at {format_clock_seconds(end_us)}." if end_us <= at_us else "",
         f"Already active when it began: {'; '.join(others)}." if others else "",
         _describe_halt(world, since_us, max(since_us, min(at_us, end_us - 1))),
-        f"Measured in this run, at {MAX_BARS} moments between {name_time(since_us)} and {name_time(moments[-1])}.",
+        f"Measured in this run, at {MAX_BARS} moments between {format_clock_seconds(since_us)} "
+        f"and {format_clock_seconds(moments[-1])}.",
     )
     return ExperimentResult(text, tuple(bars))
 

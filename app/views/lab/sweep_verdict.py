@@ -17,7 +17,7 @@ _FAILURES: Final = {
 }
 _NOTES: Final = {
     "double_spends": "A double spend succeeded",
-    "displaced_payments": "Double spending undid a confirmed payment",
+    "displaced_payments": "A fork permanently undid a confirmed payment",
     "rewritten_blocks": "History was rewritten with old keys",
     "late_finality_seconds": "Finality was late",
     "skipped_events": "An event could not be applied",

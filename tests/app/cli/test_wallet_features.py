@@ -116,7 +116,7 @@ def test_wallets_are_chosen_renamed_and_deleted(
     assert json.loads(do("list", "--json"))[0]["public_key"] == other
     do("wallets", "--rename", "Shop")
     assert json.loads(do("--wallet", "Wallet", "list", "--json"))[0]["public_key"] != other
-    check_failure(chainroom("wallet", "wallets", "--delete", "Shop"), "nothing was deleted")
+    check_failure(chainroom("wallet", "wallets", "--delete", "Shop"), "Nothing was deleted")
     check_failure(chainroom("wallet", "--wallet", "Nobody", "list"), "wallet can't be 'Nobody'")
     do("wallets", "--delete", "Shop", "--yes")
     assert [wallet["name"] for wallet in json.loads(do("wallets", "--json"))] == ["Wallet"]
@@ -125,7 +125,7 @@ def test_wallets_are_chosen_renamed_and_deleted(
 
 def test_the_password_is_changed(do: Do, chainroom: Chainroom, check_failure: CheckFailure, restored: str) -> None:
     change = ("wallet", "password", "--password-stdin")
-    check_failure(chainroom(*change, stdin=f"{PASSWORD}\npassword1\n"), "attackers try")
+    check_failure(chainroom(*change, stdin=f"{PASSWORD}\npassword1\n"), "attackers would try")
     check_failure(chainroom(*change, stdin=f"wrong one here\n{NEW_PASSWORD}\n"), "not the password")
     do("password", "--password-stdin", stdin=f"{PASSWORD}\n{NEW_PASSWORD}\n")
     assert "legal" in do("paper", "--show-words", "--password-stdin", stdin=NEW_PASSWORD)
@@ -154,7 +154,7 @@ def test_exports_and_imports_labels(
     check_failure(chainroom("wallet", "labels", "import", tmp_path / "none"), "doesn't exist")
     check_failure(chainroom("wallet", "labels", "export", tmp_path / "out.jsonl"), "already exists")
     (tmp_path / "home" / "wallet.json").write_text("{")
-    assert "labels of accounts are missing" in chainroom("wallet", "labels", "export").stderr
+    assert "account labels are missing" in chainroom("wallet", "labels", "export").stderr
 
 
 def test_pays_a_payment_link_and_a_batch(
@@ -215,7 +215,7 @@ def test_a_script_sees_its_list_only_on_standard_error(
         f"sent 12.000000001 CR to {TO}, {restored}",
         "transaction ID, known to 1 of 4 nodes",
         "not yet in a block on the best chain",
-        "It is the only pending transaction, and fits into the next block.",
+        "It is the only pending transaction and will fit in the next block.",
         "addressed to Main",
     ]
     assert "memo “10 pizzas”" in result.stderr
@@ -252,7 +252,8 @@ def test_two_wallets_sign_a_multisig_payment(
     check_failure(chainroom("wallet", "multisig", "send", files[0], "--run", run), "2 of the account's keys")
     do("multisig", "sign", files[0], files[1], "--password-stdin", stdin=PASSWORD)
     check_failure(
-        chainroom("wallet", "multisig", "sign", files[1], files[3], "--password-stdin", stdin=PASSWORD), "still missing"
+        chainroom("wallet", "multisig", "sign", files[1], files[3], "--password-stdin", stdin=PASSWORD),
+        "still need to sign",
     )
     do("--wallet", "Work", "multisig", "sign", files[0], files[2], "--password-stdin", stdin=PASSWORD)
     do("multisig", "combine", files[1], files[2], "--to", files[3])

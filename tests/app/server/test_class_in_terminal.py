@@ -104,7 +104,7 @@ async def test_a_class_that_another_program_serves_gives_way_to_a_new_one(home, 
     await teach_two_periods(home)
     async with play(tmp_path, (80, 24), ("network",), document=home.saves.read("Monday")) as player:
         await player.press(*in_menu("Let others join"))
-        await player.see("The class 7A is open in another chainroom")
+        await player.see("The class 7A is open in another instance of chainroom")
         await player.press("enter")
         await player.until(lambda: isinstance(player.app.screen, Dialog) and "Join at" in player.text)
         room = get_room(player.app)

@@ -1,14 +1,16 @@
 """The second screen follows a run that another program writes, without changing anything."""
 
+import msgspec
+
 from app.run.saves.journal import Journal
-from app.run.saves.starting import read_shipped_scenario
+from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.session import Session
 from app.terminal.application import ChainroomApp
 from app.terminal.audience import Audience
 from app.terminal.timeline.locations import find_location
 from app.timeline.locations import Location, put_location
 from app.timeline.slides import go_to_slide
-from chain.replay import Bookmark
+from chain.replay import Bookmark, record
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import MineBlock, StopNode
 from chain.units import SECOND, TimeUs
@@ -71,3 +73,34 @@ async def test_shows_the_caption_stepped_to_without_its_note(still_app: type[Cha
 
     async with app.run_test(size=(80, 24)):
         await wait_until(is_there, lambda: get_text(app))
+
+
+async def test_follows_the_slides_of_a_recording_that_is_already_computed(still_app, tmp_path) -> None:
+    run = build(read_shipped_scenario("quiet"), 5)
+    run.run_until(TimeUs(90 * SECOND))
+    slides = [Bookmark(TimeUs(10 * SECOND), "Opening"), Bookmark(run.now_us, "Ending"), Bookmark(run.now_us, "Moral")]
+    session = build_session(None, None, msgspec.to_builtins(record(run, slides)))
+    while not session.replay.is_finished:
+        session.replay.advance(1000)
+    journal = Journal(tmp_path / "saves")
+
+    def step_to(index: int) -> None:
+        go_to_slide(session, session.bookmarks[index])
+        journal.write(journal.build_line(session, "network"))
+
+    async def see(caption: str, counter: str) -> None:
+        await wait_until(lambda: caption in get_text(app) and counter in get_text(app), lambda: get_text(app))
+        assert app.session.cursor_us == session.cursor_us
+
+    step_to(0)
+    app = Audience(tmp_path / "saves")
+    async with app.run_test(size=(80, 24)):
+        await see("Opening", "1/3")
+        step_to(2)
+        await see("Moral", "3/3")
+        session.seek(89 * SECOND)
+        session.is_playing = True
+        journal.write(journal.build_line(session, "network"))
+        await wait_until(lambda: app.session.bookmarks.slide is None and app.session.is_live)
+        app.session.tick(0.25)
+        assert app.session.now_us == run.now_us, "it never runs ahead of the other program"

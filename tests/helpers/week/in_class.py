@@ -113,7 +113,7 @@ async def _see_refusal(*words):
     if await command.is_serving():
         await command.interrupt()
         raise AssertionError("two programs serve one class")
-    assert "open in another chainroom" in await command.finish(1), command.output
+    assert "open in another instance of chainroom" in await command.finish(1), command.output
 
 
 async def _continue_class(user, school, *words):

@@ -320,6 +320,8 @@ class LabView(Panels, View):
         if self._scores:
             lead = "The file contains the figures, but not the caption describing the scenario and its faults."
             self.app.push_screen(build_save_dialog("comparison.csv", present.build_scores_csv(self._scores), lead=lead))
+        elif self.is_comparing:
+            self.app.show_notice("There is nothing to save until the first protocol has finished.")
         else:
             self.app.show_notice(f"There is nothing to save yet. Press {name_key('lab.compare')} to compare protocols.")
 

@@ -159,7 +159,7 @@ def _build_whom(world: World, fault: Fault) -> Choice:
     where = fault.get_where()
     choice = build_choice(world, fault)
     if where == BRIDGE:
-        return choice._replace(title="Half, but for a bridge", more=where)
+        return choice._replace(title="Half, except for one bridge", more=where)
     nodes = find_nodes(world.network.places, where)
     title = name_location(where, name_nodes(world))
     is_node = where == f"n{nodes[0]:02d}" if nodes else False

@@ -215,7 +215,7 @@ function Field(label, key, choices, props) {
 function Marks({ choices, view: { results, list, marks, problems } }) {
   const gradebook = list && [
     marks?.map((note) => h("p", null, note)),
-    marks?.length === 0 && h("p", null, "No student of the list has a mark."),
+    marks?.length === 0 && h("p", null, "No student on the list has a mark."),
     Problem(problems.marks),
     h(
       "p",

@@ -49,3 +49,13 @@ def test_payments_with_the_same_sender_and_nonce_count_once(change, count):
     commands = [*map(build_command, (sign(rent), sign(rent, nonce=1), sign(rent, **change)))]
     document = {"commands": [{"command": command} for command in commands], "bookmarks": []}
     assert describe_activity(document) == count_commands(commands) == f"{count} payments"
+
+
+def test_a_cartel_counts_as_one_attack_until_it_has_ended():
+    def turn(behaviour):
+        return [{"command": "turn-byzantine", "node": node, "behaviour": behaviour} for node in range(3)]
+
+    assert count_commands(turn("censoring")) == "an attack"
+    commands = [*turn("censoring"), *turn("honest"), *turn("censoring"), *turn("selfish")]
+    document = {"commands": [{"command": command} for command in commands], "bookmarks": []}
+    assert describe_activity(document) == "3 attacks, 1 change"

@@ -387,7 +387,7 @@ def test_a_caption_that_another_program_has_corrected_stays(saves: Saves, notice
     save_session(saves, session, "Monday")
     write_caption(saves, open_source(Source("save", "Monday"), saves, ignore), "theirs")
     assert write_caption(saves, session, "ours") == ""
-    assert notices == ["The save Monday has been changed elsewhere, so the change is not saved there."]
+    assert notices == ["The save Monday has been changed elsewhere, so the change was not saved there."]
 
 
 @pytest.mark.needs("file modes")
@@ -398,6 +398,6 @@ def test_a_write_protected_save_is_never_replaced_in_silence(saves: Saves, notic
     with pytest.raises(ExistingFile, match="write-protected"):
         save_session(saves, session, "Monday")
     assert write_caption(saves, session, "A") == "Monday 2"
-    assert notices == ["The save Monday is write-protected, so the change is not saved there."]
+    assert notices == ["The save Monday is write-protected, so the change was not saved there."]
     saves.write("Monday", saves.read("Monday 2"), overwrite=True)  # as --force does
     assert "write-protected save Monday has been replaced" in notices[-1]

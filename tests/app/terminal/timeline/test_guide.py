@@ -48,7 +48,7 @@ async def pay_and_cut(player):
     await player.press("enter")
     await player.expect(ReviewDialog)
     await player.press("escape")
-    await player.see("The network is cut.")
+    await player.see("The network is split.")
 
 
 async def test_three_presses_pay_from_a_key_that_is_shown_being_made(home):
@@ -131,7 +131,7 @@ async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
         await pay_and_cut(player)
         await player.app.autosave.save_run()
     async with play(begun, SIZE, VIEWS) as player:
-        await player.see("The network is cut.", "Pay Mei 5 coins  ↵")
+        await player.see("The network is split.", "Pay Mei 5 coins  ↵")
         await player.press("escape")
         await player.see("the network has been reconnected")
         assert not find_active(player.app.world)

@@ -212,6 +212,20 @@ def test_another_payment_with_the_same_nonce_is_not_undone_in_silence():
     assert len(list_left_behind(session, find_undoing(session, first), 0)) == 1
 
 
+def test_refused_and_cancelled_payments_are_not_listed_like_paid_ones():
+    payer = Payer()
+    first = payer.send(coins=1)
+    payer.send(coins=2)
+    payer.send(Transfer(payer.address, 1), nonce=1, tip=5000)
+    payer.send(coins=500, nonce=2)
+    payer.run(30)
+    session = Session(payer.simulation)
+    paid, cancelling, refused = list_left_behind(session, find_undoing(session, first), 0)
+    assert paid.endswith("2 CR (replaced)")
+    assert cancelling == "Cancel a payment"
+    assert refused.endswith("500 CR (refused)")
+
+
 async def test_says_why_a_payment_cannot_be_undone(home):
     async with play_with_coins(home) as player:
         gift = Entity("transaction", player.payments[0].id)

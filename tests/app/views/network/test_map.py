@@ -221,7 +221,7 @@ def test_secret_blocks_do_not_count_towards_the_block_rate() -> None:
         "12 miners at work",
     ]
     texts = [explain_state(replay.simulation.world, 1, TimeUs(at * SECOND)).text for at in (29, 39)]
-    assert ["“!” means that it cheats" in text for text in texts] == [False, True]
+    assert ["“!” marks a node that is cheating" in text for text in texts] == [False, True]
 
 
 # One node --------------------------------------------------------------------------------------------------------

@@ -54,11 +54,11 @@ async def test_restoring_word_by_word_reports_mistakes(home: Path) -> None:
         words[4].value = "abandom"
         await player.pause()
         dialog.form.main.press()
-        await player.see("Word 5, 'abandom', is not in the english list. Similar words: abandon")
+        await player.see("Word 5, 'abandom', is not in the English list. Similar words: abandon")
         assert dialog.focused is words[4]
         words[4].value = ""
         await player.pause()
-        assert "is not in the english list" not in player.text
+        assert "is not in the English list" not in player.text
         await player.press("z", "o", "o", "enter")  # no word is missing: enter checks them all
         await player.see("Every word is in the English list, but the checksum does not match")
         words[4].value = "abandon"
@@ -79,9 +79,9 @@ async def test_accepts_fast_typing_and_flags_a_wrong_word_immediately(home: Path
             player.app.post_message(events.Key("space" if letter == " " else letter, letter))
         await player.until(lambda: words[4].value == "wave", "typed")
         assert [field.value for field in words[:5]] == ["legal", "winner", "thnk", "year", "wave"]
-        await player.see("✖3", "✖ Word 3, 'thnk', is not in the english list. Similar words: thank")
+        await player.see("✖3", "✖ Word 3, 'thnk', is not in the English list. Similar words: thank")
         words[2].value = "thank"
-        await player.until(lambda: "is not in the english list" not in player.text, "named no more")
+        await player.until(lambda: "is not in the English list" not in player.text, "named no more")
         await player.press("backspace", "q", "tab")
         await player.see("✖5", "✖ Word 5, 'wavq'")
 

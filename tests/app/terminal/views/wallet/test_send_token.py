@@ -93,7 +93,7 @@ async def test_each_mistake_gets_a_sentence_and_the_form_keeps_its_content(tmp_p
     async with play_with_coins(tmp_path) as player:
         await deploy(player, "PZZ")
         await player.press("s")
-        await check_refusal(player, "2.501 PZZ", "PZZ has only 2 decimals.")
+        await check_refusal(player, "2.501 PZZ", "PZZ has only 2 decimal places.")
         await check_refusal(player, "10.01 PZZ", "You have only 10 PZZ.")
         await check_refusal(player, "max GLD", "This account has no GLD to pay with.")
         await check_refusal(player, "1 PZZ", "can't have a memo", memo="lunch")

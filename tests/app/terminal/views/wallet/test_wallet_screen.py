@@ -100,7 +100,7 @@ async def test_a_new_user_makes_a_final_payment_and_finds_it_after_a_restart(hom
         await player.expect(UnlockDialog)
         await player.type("not this one")
         await player.press("enter")
-        await player.see("this is not the password of the wallet")
+        await player.see("That is not the password for this wallet")
         await player.type(PASSWORD)
         await player.press("enter")
         await player.home_again()
@@ -298,7 +298,7 @@ async def test_a_locked_wallet_asks_for_the_password_when_it_signs(home: Path) -
         assert player.app.wallets.is_locked
         await player.pay("Omar", "1")
         await player.press(*"wrong", "enter")
-        await player.see("this is not the password of the wallet", "Sign and send")
+        await player.see("That is not the password for this wallet", "Sign and send")
         await player.press("escape")
         await player.home_again()
         assert len(player.payments) == 1, "nothing was signed"
@@ -386,7 +386,7 @@ async def test_a_pending_payment_is_replaced(home: Path, key: str, title: str) -
         await player.see("✖ replaced", "not paid · ? says why")
         player.wallet.history.cursor = 1
         await player.press("enter")
-        await player.see("another transaction has its nonce")
+        await player.see("another transaction used its nonce")
         assert "When was it safe" not in player.text, "it never happened"
         kept = player.wallet.view.balance.confirmed if player.wallet.view else 0
         assert (kept > 99 * COIN) == (key == "x")
