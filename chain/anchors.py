@@ -242,7 +242,7 @@ def _iter_headers(proof: AnchorProof, signed: SignedTransaction, headers: list[H
         name="inclusion", what="transaction", leaf=signed.id, path=proof.path, root=headers[0].transactions_root
     )
     broken = [n.height for p, n in pairwise(headers) if n.parent != p.hash or n.height != p.height + 1]
-    text = f"block #{broken[0]} does not follow the previous one" if broken else "each follows the previous one"
+    text = f"block #{broken[0]} does not follow the previous one" if broken else "each block follows the previous one"
     yield ProofStep("chain of headers", not broken, f"{len(headers)} public headers: {text}")
     count = proof.confirmations
     yield ProofStep("confirmations", len(headers) == count, f"the proof claims {count} and has {len(headers)} headers")

@@ -201,7 +201,7 @@ def describe_proven(document: object) -> str:
     sender = encode_address(signed.sender)
     paid = signed.transaction.action.get_payments()
     if not paid:
-        return f"Transaction {_short(signed.id)} of {sender} is in {where}{tail}."
+        return f"Transaction {_short(signed.id)} from {sender} is in {where}{tail}."
     received = ", ".join(
         f"{_format(transfer.amount, proof)} CR to {encode_address(transfer.recipient)}" for transfer in paid
     )
@@ -312,7 +312,7 @@ def _iter_headers(header: Header, proof: TransactionProof | BalanceProof) -> Ste
         for below, above in pairwise(headers)
         if above.parent != below.hash or above.height != below.height + 1
     ]
-    words = f"#{broken[0]} does not refer to the previous one" if broken else "each refers to the previous one"
+    words = f"#{broken[0]} does not refer to the previous one" if broken else "each header refers to the previous one"
     if len(headers) > 1:
         yield ProofStep("headers on top", not broken, f"#{header.height} to #{headers[-1].height}: {words}")
     noun = "headers" if len(headers) > 1 else "header"

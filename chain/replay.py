@@ -183,7 +183,7 @@ def _is_written_so(value: object, plain: object) -> bool:
 def _read_hex(text: str) -> bytes:
     data = bytes.fromhex(text)
     if data.hex() != text or len(data) % SHORT_DIGEST_BYTES:
-        raise ValueError(f"the short digests are not {SHORT_DIGEST_BYTES} bytes an event in lower-case hex")
+        raise ValueError(f"the short digests are not {SHORT_DIGEST_BYTES} bytes per event in lower-case hex")
     return data
 
 

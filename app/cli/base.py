@@ -240,7 +240,7 @@ saves_option = click.option(
     type=click.Path(path_type=Path),
     expose_value=False,
     callback=_store("saves"),
-    help="Folder of your saved runs (also CHAINROOM_SAVES).",
+    help="Folder for your saved runs (also CHAINROOM_SAVES).",
 )
 ascii_option = click.option(
     "--ascii",

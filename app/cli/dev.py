@@ -219,7 +219,7 @@ async def _serve(server: "Server", service: "Service", listeners: list["socket"]
     "--balance", type=click.IntRange(0, 10**18), metavar="ETH", help="Balance of each account.  [default: 10000]"
 )
 @click.option("-m", "--mnemonic", metavar="PHRASE", help="Recovery phrase of the accounts. It is not saved or printed.")
-@click.option("--derivation-path", metavar="PATH", help="Path before an account's number.  [default: m/44'/60'/0'/0/]")
+@click.option("--derivation-path", metavar="PATH", help="Prefix of each account's path.  [default: m/44'/60'/0'/0/]")
 @click.option(
     "-b",
     "--block-time",
@@ -247,13 +247,13 @@ async def _serve(server: "Server", service: "Service", listeners: list["socket"]
     "--block-base-fee-per-gas",
     type=click.IntRange(0, 10**18),
     metavar="WEI",
-    help="First base fee. With 0, it stays 0.  [default: 1000000000]",
+    help="Initial base fee. If 0, it stays 0.  [default: 1000000000]",
 )
 @click.option(
     "--gas-price",
     type=click.IntRange(0, 10**18),
     metavar="WEI",
-    help="Price that the node suggests, unless the base fee is higher.  [default: the base fee and 1 gwei]",
+    help="Price that the node suggests, unless the base fee is higher.  [default: the base fee plus 1 gwei]",
 )
 @click.option(
     "--code-size-limit",
@@ -322,7 +322,7 @@ def dev(
         if (flags.no_mining or flags.block_time) and not service.is_by_hand:
             raise click.UsageError("--no-mining and --block-time need a scenario whose blocks are mined on request")
         if not all(ip_address(address).is_loopback for address in hosts):
-            note("Other machines can reach this chain. They can change it and sign with its accounts without a token.")
+            note("Other machines can reach this chain. They need no token to change it or sign with its accounts.")
         own_names = _list_names(hosts)
         api = build_api(host, access, {*LOOPBACK, *own_names, *map(str.lower, names)}, is_dev=True, service=service)
         server = Server(api, is_dev=True)

@@ -30,7 +30,7 @@ EPILOG: Final = f"Instead of data, name an example: {', '.join((GENESIS, *EXAMPL
 @cli.command("inspect", epilog=EPILOG)
 @click.argument("data", metavar="FILE_OR_HEX")
 @click.option("--spent", multiple=True, metavar="FILE_OR_HEX", help="A transaction or block whose outputs it spends.")
-@click.option("--esplora", metavar="URL", help="Fetch a height, a hash or 'latest' from this server, and verify it.")
+@click.option("--esplora", metavar="URL", help="Server to fetch from, by height, hash or 'latest'. Data is verified.")
 @click.option(
     "--network", type=click.Choice(NETWORKS), help="Validate Bitcoin data against this network, instead of guessing."
 )

@@ -24,7 +24,7 @@ class _NotYetApproved(click.ClickException):
 @cli.command("join")
 @click.argument("address")
 @click.argument("code")
-@click.option("--name", prompt="Your name", help="Name that the others see.")
+@click.option("--name", prompt="Your name", help="Name that others will see.")
 @ascii_option
 def join(address: str, code: str, name: str) -> None:
     """Run a node in a class with your own wallet. The projector shows ADDRESS and CODE."""

@@ -24,7 +24,7 @@ encoding_option = click.option(
     "--encoding", default="", help="Encoding of the class list, such as windows-1250 [default: detected]."
 )
 
-code_option = click.option("--code", default="", help="Code of the assignment [default: the code saved for NAMES].")
+code_option = click.option("--code", default="", help="Assignment code [default: the code saved for NAMES].")
 resit_option = click.option(
     "--resit", "is_resit", is_flag=True, help="Create a new code, so that the questions use new numbers."
 )
@@ -81,7 +81,7 @@ def _list_groups(as_json: bool) -> None:
 @lesson.command("start", short_help="Start a lesson, or several.")
 @click.argument("names", nargs=-1, required=True, shell_complete=offer("lesson"))
 @click.option("--student", default="", help="Take the lessons as homework, using the seed for this name or ID.")
-@click.option("--code", default="", help="The code of the homework, if you have no link.")
+@click.option("--code", default="", help="The homework code, if you don't have a link.")
 @seed_option
 @saves_option
 @ascii_option
@@ -138,7 +138,7 @@ def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | No
     default=20,
     show_default=True,
     type=click.IntRange(1, 1000),
-    help="Seeds to test it on.",
+    help="Number of seeds to test.",
 )
 @click.option("--outcomes", "lists_outcomes", is_flag=True, help="Print the outcome of each value on a figure.")
 def check_lesson(file: str, seeds: int, lists_outcomes: bool) -> None:
@@ -281,7 +281,7 @@ def _write_list(target: Path, content: bytes, force: bool) -> None:
     "--class",
     "students",
     type=click.Path(path_type=Path),
-    help="Class list, to report missing homework and to fill in the marks.",
+    help="Class list, used to report missing homework and fill in marks.",
 )
 @click.option(
     "--set",

@@ -45,7 +45,7 @@ def read_list(path: Path, encoding: str) -> ClassList:
 def confirm_namesakes(known: ClassList) -> None:
     """Ask before namesakes are told apart by their order alone. A script is only warned."""
     if doubt := describe_namesakes(known.members):
-        note(f"{doubt}. Add an “ID” column or their email addresses. Otherwise, never change their order.")
+        note(f"{doubt}. Add an “ID” column or their email addresses. If you don't, keep them in the same order.")
         if sys.stdin.isatty() and sys.stderr.isatty():
             click.confirm("Number them in the order of the list?", abort=True, err=True)
 
@@ -67,7 +67,7 @@ def recall_codes() -> list[KeptCode]:
     try:
         return read_codes()
     except StorageError as error:
-        note(f"The codes of earlier assignments are left out. {error.describe()}")
+        note(f"Codes from earlier assignments were skipped. {error.describe()}")
         return []
 
 

@@ -86,7 +86,7 @@ def grade_files(
 def _iter_advice(report: ClassReport) -> Iterator[str]:
     """Yield the options that do what the desk has buttons for."""
     if problem := next((problem for problem in report.problems if problem.hand_in), None):
-        yield f'To choose whose work it is, add --match "{problem.hand_in}=STUDENT", with a name or ID from the list'
+        yield f'To say whose work it is, add --match "{problem.hand_in}=STUDENT", with a name or ID from the list'
     if problem := next((problem for problem in report.problems if problem.code), None):
         yield f"To mark that sitting instead, add --code {problem.code}"
     if any(grade.may_go_on for grade in report.grades):

@@ -27,7 +27,7 @@ SECTIONS: dict[str, dict[str, tuple[str, ...]]] = {
     },
     "Teach": {
         "lesson": ("lesson", "Take lessons; assign, grade and write them."),
-        "serve": ("serve", "Serve a run over HTTP, or with --class to a class.", "scenario save"),
+        "serve": ("serve", "Serve a run over HTTP; add --class for a class.", "scenario save"),
         "join": ("join", "Run a node in a class."),
         "watch": ("play", "Mirror a running chainroom for an audience."),
     },
@@ -40,8 +40,8 @@ SECTIONS: dict[str, dict[str, tuple[str, ...]]] = {
         "bench": ("bench", "Measure the speed of this machine."),
     },
     "Develop": {
-        "dev": ("dev", "Run a development chain for Ethereum's tools.", "scenario save"),
-        "debug": ("debug", "Step through a transaction of the development chain."),
+        "dev": ("dev", "Run a development chain for Ethereum tools.", "scenario save"),
+        "debug": ("debug", "Step through a transaction on the development chain."),
         "inspect": ("inspect", "Check a real Bitcoin block or transaction."),
         "verify-proof": ("verify_proof", "Verify an exported proof without the chain."),
     },
@@ -66,7 +66,7 @@ version_option = click.option(
     help="Show the version and exit.",
 )
 COMPLETION = """\b
-To complete commands and names with Tab, add a line to your shell's start file:
+To complete commands and names with Tab, add a line to your shell's startup file:
   ~/.bashrc                   eval "$(_CHAINROOM_COMPLETE=bash_source chainroom)"
   ~/.zshrc                    eval "$(_CHAINROOM_COMPLETE=zsh_source chainroom)"
   ~/.config/fish/config.fish  _CHAINROOM_COMPLETE=fish_source chainroom | source"""

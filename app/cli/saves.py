@@ -208,7 +208,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     save_killed(found)
     with suppress(MissingFile):
         find_journal(found.directory)
-        note("Another chainroom is running. Its unsaved changes are not exported. To include them, quit it first.")
+        note("Another copy of chainroom is running. To include its unsaved changes in the export, quit it first.")
     read_run(found, name)  # says what is wrong with the save
     record = find_saved_class(found, name, is_wanted=True)
     if record is None:
@@ -260,14 +260,14 @@ def import_save(source: Path, name: str | None, network: "Side | None", password
         again = ("saves", "import", str(source), "--name", name, "--force", "--network", "file")
         note(
             f"Both copies of the class {imported.record.title} have changed. Their students and answers are merged, "
-            "but the coins and payments remain this computer's. To use the ones in the file instead, run: "
+            "but this computer's coins and payments were kept. To use the ones in the file instead, run: "
             f"{name_with_saves(found, *again)}"
         )
     which = (name,) if imported is None else ("--resume", imported.record.id)
     advice = f"To continue the class, run: {name_serve(found, '--class', *which)}"
     if has_keys:
         print_text(advice)
-        print_text("Students join again with their “code to rejoin” from your page.")
+        print_text("Students join again with their “code to rejoin”, shown on your page.")
     elif imported is not None:
         note(advice)
 
@@ -283,7 +283,7 @@ def delete_save(name: str, yes: bool) -> None:
     found = open_saves()
     entry = found.get_entry(name)
     if not yes and not sys.stdin.isatty():
-        raise click.UsageError("There is no terminal to ask for confirmation. Add --yes to delete the save")
+        raise click.UsageError("Cannot ask for confirmation without a terminal. Add --yes to delete the save")
     if class_left := describe_class_left(found, entry.name):
         note(class_left)
     if not yes:

@@ -37,7 +37,7 @@ nodes_option = click.option(
     "--nodes", cls=_ShortOption, type=click.IntRange(min=1), metavar="N", help="Number of nodes."
 )
 settings_option = click.option(
-    "--set", "settings", multiple=True, metavar="A.B=VALUE", help="Set a key of the scenario. May be repeated."
+    "--set", "settings", multiple=True, metavar="A.B=VALUE", help="Set a key in the scenario. May be repeated."
 )
 
 
@@ -90,6 +90,6 @@ protocol_file_option = click.option(
     type=click.Path(),
     expose_value=False,
     callback=_load_protocol_file,
-    help="Python file of the saved run's protocol, if it is your own.",
+    help="Python file for the saved run's protocol, if you wrote it.",
 )
 """For commands that open only saved runs."""

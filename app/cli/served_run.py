@@ -43,7 +43,7 @@ from chain.scenario import Scenario
 from chain.simulation.commands import TakeNode
 
 Progress = Callable[[int], None]
-_KILLED = "The run from a program that did not exit properly"
+_KILLED = "The run left by a session that ended unexpectedly"
 
 
 class ServeRequest(NamedTuple):
@@ -94,7 +94,7 @@ def open_served(
         return _open_requested(request, saves, on_progress, to_dev_chain)
     except ClassIsOpen as error:
         other = name_serve(saves, "--class", "--new")
-        raise ClassIsOpen(f"{error} Stop that first, or start another class with: {other}") from None
+        raise ClassIsOpen(f"{error} Close that one first, or start another class with: {other}") from None
 
 
 def _open_requested(
@@ -185,14 +185,14 @@ def _open_class(request: ServeRequest, saves: Saves, wanted: Scenario, on_progre
     if earlier is not None and earlier.document["scenario"]["network"]["nodes"] < world.node_count:
         note(
             f"The class now has {plural(world.node_count, 'node')}. Its payments were repeated on "
-            "the larger network, where other nodes found the blocks. So rewards, and payments from them, may differ."
+            "the larger network, where other nodes found the blocks. Rewards, and payments from them, may now differ."
         )
         if name := _keep(saves, earlier.document, "The smaller network"):
             note(f"The smaller network is saved as “{name}”.")
     elif earlier is not None and 0 < earlier.document["scenario"].get("seats", 0) < world.seat_count:
         note(
             f"The class now has room for {world.seat_count}. When the lesson ends, its payments will be repeated on a "
-            "larger network. So rewards, and payments from them, may differ."
+            "larger network. Rewards, and payments from them, may then differ."
         )
     return session
 

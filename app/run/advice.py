@@ -30,10 +30,10 @@ ADVICE: Final[Mapping[str, str]] = MappingProxyType(
         "command/traffic": "start a network in which people pay each other, such as classroom",
         "faucet/busy": "wait until some of its payments are in blocks",
         "access/send": f"press {name_keys('go.access', 'access.own')}, to allow your accounts to send. This takes "
-        "effect in one of the next blocks. Then send again",
+        "effect within the next few blocks. Then try again",
         "ledger/balance": "send less (max allows for the fee), or press "
-        f"{name_keys('go.wallet', 'wallet.faucet')}, for coins from the faucet (in a field, esc first)",
-        "ledger/locked": "wait until then, when the account unlocks",
+        f"{name_keys('go.wallet', 'wallet.faucet')}, for coins from the faucet (in a field, press esc first)",
+        "ledger/locked": "wait until the account unlocks",
         "ledger/nonce": "send it again, and the wallet will use the next nonce",
         "ledger/fee-cap": "choose a higher fee, such as fast",
         "ledger/memo": "write a shorter memo",

@@ -184,7 +184,7 @@ class Session(Playback):
     def explain_no_payee(self) -> str:
         """Return why nobody may mine into a wallet in this run; empty if the user may."""
         if self.is_lesson:
-            return "in a lesson, you can't mine into your wallet, so that marks stay fair"
+            return "to keep marks fair, you can't mine into your wallet in a lesson"
         is_shared = self.send is not None or self.is_served
         return payees.IN_CLASS if is_shared else payees.explain_no_payee(self.simulation.world)
 

@@ -207,7 +207,7 @@ def _explaining_errors() -> Iterator[None]:
     except ChainroomError as error:
         raise InvalidReplay(f"this line is invalid: {describe_error(error)}") from None
     except (ValueError, zlib.error, RecursionError):
-        raise InvalidReplay("this line is damaged: copy all of it again") from None
+        raise InvalidReplay("this line is damaged: copy it again in full") from None
 
 
 def _get_digest(simulation: Simulation, events: int) -> bytes:

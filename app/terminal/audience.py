@@ -51,7 +51,7 @@ class Audience(ChainroomApp):
         self._commands = []
         lines = self._read_lines()
         if not lines or lines[0].get("format") != FORMAT:
-            raise MissingFile("the other chainroom has not written anything yet; try again in a moment")
+            raise MissingFile("the other instance has not written anything yet; try again in a moment")
         first = lines[0]
         scenario = convert_scenario(first["scenario"], first["rules_version"])
         session = Session(build(scenario, first["seed"], rules_version=first["rules_version"]), is_copy=True)
@@ -78,7 +78,7 @@ class Audience(ChainroomApp):
         try:
             lines = [msgspec.json.decode(line, type=dict[str, Any]) for line in whole.splitlines()]
         except msgspec.DecodeError:
-            raise DamagedFile("is damaged, so the other chainroom can't be followed", self._path) from None
+            raise DamagedFile("is damaged, so the other instance can't be followed", self._path) from None
         self._offset += len(whole)
         return lines
 
@@ -168,7 +168,7 @@ class Audience(ChainroomApp):
     def open_run(self, source: Source) -> None:
         """Opening another run would end this one."""
         self.show_notice(
-            "This terminal is following another program. To open your own run, press q to quit first.", "warning"
+            "This terminal is following another program. Press q to quit before opening your own run.", "warning"
         )
 
     async def branch(self) -> None:

@@ -103,7 +103,7 @@ class Connection:
             self._socket.send(msgspec.json.encode(command))
         except ConnectionClosed:
             raise CommandRefused(
-                "session/server", "The class server isn't responding. Try again when the server is back online."
+                "session/server", "The class server isn't responding. Try again when it is back online."
             ) from None
 
 
@@ -123,7 +123,7 @@ class Joined(Audience):
 
     def _open(self) -> None:
         if not self._connection.is_open and not self._connection.lines:
-            raise MissingFile("the server does not answer")
+            raise MissingFile("the server is not responding")
 
     def _has_ended(self) -> bool:
         """Return whether the server has switched to another run, such as a lesson or a branch."""

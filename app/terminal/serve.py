@@ -325,7 +325,7 @@ def _start(app: "Program", session: Session) -> None:
         app.show_notice(missing, "warning")
     if find_payee(host.world, host.now_us):
         app.show_notice(
-            "Mining rewards stop going to your wallet when the first person joins, so that the podium stays fair."
+            "To keep the podium fair, mining rewards stop going to your wallet when the first person joins."
         )
     server = Server(build_api(host, access, {*LOOPBACK, *names}, room))
     link = _SessionLink(app, room)

@@ -218,7 +218,7 @@ class _Reader:
         if view.is_waiting:
             # Another node may have mined it again already, which the page above shows.
             return Scene(Step.UNDONE, f"{undone} It is back in your node's mempool.", "See what happens next", view.id)
-        end = "No other block included it." if view.block is None else f"It is now in block #{view.height}."
+        end = "No other block has included it." if view.block is None else f"It is now in block #{view.height}."
         return self._offer_race(f"{undone} {end}", view.id)
 
     def _await_lead(self, view: TransactionView) -> Scene:

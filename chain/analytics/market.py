@@ -145,5 +145,5 @@ def _test(view: BlockWindow, name: str, rule: dict[str, Any], closes: Array, val
     hold = 100 * (held / STAKE - 1)
     noun = "trade" if trades == 1 else "trades"
     summary = f"{trades} {noun} returned {result:+.1f} %, compared with {hold:+.1f} % for buying and holding."
-    summary = f"{summary} One run proves nothing." if result > max(0, hold) else f"It didn't help here: {summary}"
-    return Signal(*about, trades, result, hold, summary if trades else "It never led to a trade.", is_tested=True)
+    summary = f"{summary} One run proves nothing." if result > max(0, hold) else f"This signal didn't help: {summary}"
+    return Signal(*about, trades, result, hold, summary if trades else "This signal led to no trades.", is_tested=True)

@@ -90,7 +90,7 @@ class WrongWordCount(InvalidMnemonic):
         counts = [*map(str, WORD_COUNTS)]
         sentence = f"A recovery phrase has {join_choices(counts)} words, but this one has {count}."
         if kind:
-            sentence += f" That length is usual for {kind}, which uses a different format."
+            sentence += f" That length is typical of {kind}, which uses a different format."
         super().__init__("number of words", count, ", ".join(counts) + hint, sentence=sentence)
 
 

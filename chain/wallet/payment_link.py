@@ -94,7 +94,7 @@ def _encode_part(name: str, value: str) -> str:
         return quote(value, safe="")
     except UnicodeEncodeError as error:
         character = f"U+{ord(value[error.start]):04X} at position {error.start}"
-        sentence = f"The {name} has an incomplete character: {character}."
+        sentence = f"The {name} contains an incomplete character: {character}."
         thing = f"{name} of the payment link"
         raise InvalidInput(thing, character, "whole Unicode characters", sentence=sentence) from None
 

@@ -316,7 +316,7 @@ def parse_tables(data: bytes, kind: FileKind, where: str) -> Tables:
         raise DamagedFile(f"has the format {str(version)[:40]!r}, not a positive number", where)
     if version > kind.format:
         raise NewerFile(
-            f"was written by a newer chainroom (format {version}; this one reads up to {kind.format}). "
+            f"was written by a newer version (format {version}; this one reads up to {kind.format}). "
             "Update chainroom to open it. The file was left as it is",
             where,
         )

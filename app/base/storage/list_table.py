@@ -199,7 +199,7 @@ def _decode(data: bytes, encoding: str, name: str) -> str:
     except LookupError:
         raise InvalidInput("encoding", encoding, "a name such as windows-1250, gbk or shift-jis") from None
     except UnicodeError:
-        raise StorageError(f"{name} is not in {encoding}. Choose another encoding, or none") from None
+        raise StorageError(f"{name} is not in {encoding}. Choose another encoding, or leave it unset") from None
 
 
 def _list_foreign_cells(text: str) -> list[str]:

@@ -31,7 +31,7 @@ POINTS = 50
 STEPS = 20
 """Progress checks per attack."""
 STRATEGY = f"Also measure {', '.join(STRATEGIES)}, or a strategy of your own in a Python file."
-UNCLES = "Pay for stale blocks as Ethereum did, with the difficulty rule of Homestead or of Byzantium."
+UNCLES = "Reward stale blocks as Ethereum did, with the difficulty rule of Homestead or of Byzantium."
 GAMMA = "Share of honest miners that build on the attacker's block when two compete [default: 0.5]"
 
 

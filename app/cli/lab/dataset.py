@@ -24,12 +24,12 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
     multiple=True,
     default=["proof-of-work"],
     show_default=True,
-    help="Protocol of the networks. May be repeated.",
+    help="Protocol that the networks use. May be repeated.",
 )
 @click.option("--runs", type=click.IntRange(1, 10**5), default=100, show_default=True, help="Runs of each protocol.")
 @click.option("--balanced", "is_balanced", is_flag=True, help="Skip seeds so that --runs applies to each fault.")
 @click.option(
-    "--seed", type=click.IntRange(0, 10**15), default=0, metavar="N", help="Seed of the first run; the others follow."
+    "--seed", type=click.IntRange(0, 10**15), default=0, metavar="N", help="First seed; later runs count up from it."
 )
 @click.option(
     "--csv",

@@ -99,9 +99,7 @@ def compare_protocols(
     comparison = Comparison(described, protocols, seed, TimeUs(parse_span(until)))
     runs = comparison.list_scenarios()
     note_idle_keys(settings, described, runs)
-    legend = [
-        f"Each run lasted {Span(comparison.until_us)}. Waits are mean / median, without the payments still waiting."
-    ]
+    legend = [f"Each run lasted {Span(comparison.until_us)}. Waits are mean / median, excluding pending payments."]
     if scenario in list_scenarios() and not settings and not _is_given("until"):  # the user has made no mistake
         legend += list_caveats(runs, comparison.until_us)
     else:
@@ -143,7 +141,7 @@ def build_table(scores: list[dict[str, Any]]) -> list[tuple[str, ...]]:
     epilog="Example: chainroom lab futures uncertain-payment --at 61s --until 10m --count 200",
 )
 @click.argument("run", metavar="SAVE", shell_complete=offer("save"))
-@click.option("--at", metavar="SPAN", required=True, help="Moment from which the futures differ, such as 12m.")
+@click.option("--at", metavar="SPAN", required=True, help="Moment at which the futures diverge, such as 12m.")
 @click.option("--until", metavar="SPAN", required=True, help="End of each future, such as 20m.")
 @click.option("--count", type=click.IntRange(1, 100_000), default=100, show_default=True, help="Number of futures.")
 @json_option
@@ -184,7 +182,7 @@ def _read_run(run: str, settings: Sequence[str]) -> SaveDocument:
 @click.argument("scenario", shell_complete=offer("scenario"))
 @click.option("--vary", multiple=True, metavar="A.B=1,2,4", help="Try these values of a key. May be repeated.")
 @click.option("--seeds", type=click.IntRange(1, 10**6), default=20, show_default=True, help="Runs of each combination.")
-@click.option("--until", metavar="SPAN", help="Virtual time of each run [default: set by the scenario]")
+@click.option("--until", metavar="SPAN", help="Virtual duration of each run [default: set by the scenario]")
 @click.option(
     "--csv", "table", type=click.Path(path_type=Path), metavar="FILE", help="File for the table [default: SCENARIO.csv]"
 )

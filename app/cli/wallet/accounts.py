@@ -60,7 +60,7 @@ def list_accounts(as_json: bool) -> None:
 @click.option("--choose", metavar="NAME", help="Select the default wallet.")
 @click.option("--rename", metavar="NAME", help="Rename the selected wallet.")
 @click.option("--delete", metavar="NAME", help="Delete a wallet and its backup; needs --yes.")
-@click.option("--yes", is_flag=True, help="Confirm deleting. You need a backup to restore the wallet.")
+@click.option("--yes", is_flag=True, help="Confirm deletion. You need a backup to restore the wallet.")
 @json_option
 def manage_wallets(choose: str | None, rename: str | None, delete: str | None, yes: bool, as_json: bool) -> None:
     """List the wallets, or select, rename or delete one. Needs no password."""
@@ -106,7 +106,7 @@ def _delete_wallet(keystore: Keystore, name: str, *, is_confirmed: bool) -> None
     if len(matches := match_wallets(entries, name)) > 1:
         files = " or ".join(name_for_command(entries, match) for match in matches)
         raise click.ClickException(
-            f"Several wallets are called “{entry.name}”, so nothing was deleted. Enter the file instead: {files}"
+            f"Several wallets are called “{entry.name}”, so nothing was deleted. Enter the file name instead: {files}"
         )
     if unrestored := describe_unrestored(entry.accounts):
         note(unrestored)

@@ -70,7 +70,7 @@ _ENTROPY = dict(zip(map(str, WORD_COUNTS), ENTROPY_BYTES, strict=True))
     "--language",
     type=click.Choice(LANGUAGES),
     default="english",
-    help="Language of the words. Russian and Turkish can only be restored, as BIP-39 has no word lists for them.",
+    help="Language of the words. Russian and Turkish are for restoring only, as BIP-39 has no lists for them.",
 )
 @click.option("--label", default="Main", show_default=True, help="Name of the first account.")
 @click.option("--name", default="", help="Name of the wallet. With a name, it is added to existing wallets.")
@@ -152,7 +152,7 @@ def show_once(phrase: Secret[str], name: str = "") -> None:
     click.echo("\x1b[?1049h\x1b[2J\x1b[H", nl=False)
     try:
         noun = f"wallet “{name}”" if name else "wallet"
-        click.echo(f"These words are your {noun}. Write them down in order.\nWithout them, it can't be restored.\n")
+        click.echo(f"These words are your {noun}. Write them down in order.\nYou can't restore it without them.\n")
         click.echo("\n".join("".join(words[row::rows]) for row in range(rows)))
         click.pause("\nPress any key when you have written them down.")
     finally:

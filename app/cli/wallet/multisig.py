@@ -39,7 +39,7 @@ def multisig() -> None:
 
 
 _run_option = click.option(
-    "--run", "save", metavar="SAVE", help="Saved run of the payment, for its unit and contracts [default: last]"
+    "--run", "save", metavar="SAVE", help="Saved run that supplies the payment's unit and contracts [default: last]"
 )
 
 
@@ -171,7 +171,7 @@ def _sign(file: Path, target: Path, save: str | None, password: PasswordSource) 
     _write_proposal(wallets.sign_proposal(proposal), target)
 
 
-@multisig.command("combine", short_help="Merge the signatures of several files.")
+@multisig.command("combine", short_help="Merge the signatures from several files.")
 @click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path))
 @click.option("--to", "target", required=True, type=click.Path(path_type=Path), help="New file for the payment.")
 @_run_option

@@ -48,7 +48,7 @@ MAX_WAIT_US = DAY
 @click.argument("account", required=False)
 @run_options
 @click.option("--search", default="", help="Show only payments that contain all these words.")
-@click.option("--csv", "target", type=click.Path(path_type=Path), help="New file for the payments as CSV.")
+@click.option("--csv", "target", type=click.Path(path_type=Path), help="New CSV file for the payments.")
 @json_option
 def show_history(account: str | None, search: str, target: Path | None, as_json: bool, run: SavedRun) -> None:
     """Show the payments of ACCOUNT [default: the first one] at the end of a saved run. Needs no password."""
@@ -179,7 +179,7 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
 )
 @account_option(help="Account that pays, by number or label.")
 @click.option("--faucet", is_flag=True, help="Pay from the faucet instead. Needs no password.")
-@click.option("--memo", default="", help="Public note. With --many, it is used for the lines that have no memo.")
+@click.option("--memo", default="", help="Public note. With --many, it is used for lines that have no memo.")
 @click.option("--tip", type=click.IntRange(0, 10**9), default=NORMAL_TIP, help="Tip in units per gas.")
 @click.option("--at", "moment", metavar="WHEN", help=f"Continue the run until this moment first: {MOMENTS}.")
 @password_options

@@ -84,7 +84,7 @@ class SavedRun(NamedTuple):
         try:
             context.with_resource(open_saves().lock(target, timeout_s=0))
         except StorageBusy:
-            note(f"Waiting for another chainroom, which is changing {target}.")
+            note(f"Waiting for another chainroom process to finish changing {target}.")
             context.with_resource(open_saves().lock(target, WAIT_S))
 
     def _find_target(self) -> str:

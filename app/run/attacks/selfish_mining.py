@@ -47,7 +47,7 @@ ATTACK: Final = Attack(
     name="selfish-mining",
     title="Mine selfishly",
     summary=(
-        "A pool hides its blocks to waste others' work. No defence here works if it has over a third of the hash rate."
+        "A pool hides its blocks to waste others' work. With over a third of the hash rate, it beats all defences here."
     ),
     scenario="attack-selfish-mining",
     earlier_defence=f"the pool has only {EARLIER_SMALL_POOL} % of the hash rate",

@@ -178,9 +178,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Set the balance of {account} to {coins}",
     ),
     c.SetAccount: Sentences(
-        "{who} edited the account of {account}",
-        "The account of {account} was edited",
-        "Edit the account of {account}",
+        "{who} edited the account {account}",
+        "The account {account} was edited",
+        "Edit the account {account}",
     ),
     c.SetNextBlock: Sentences(
         "{who} set the parameters of the next block",

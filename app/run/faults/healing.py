@@ -117,7 +117,7 @@ def describe_remains(world: World) -> str:
         sentences.append(f"The lag set by the scenario still applies to {join_names(lags)}.")
     attackers = {c.get_node(ending) for ending in list_endings(world)} - {-1}
     if attackers:
-        sentences.append(f"The attack by {name(sorted(attackers))} remains. Search the menu for “End the attack”.")
+        sentences.append(f"The attack by {name(sorted(attackers))} continues. Search the menu for “End the attack”.")
     if dishonest := [node for node in list_dishonest(world, world.now_us) if node not in attackers]:
         sentences.append(f"The dishonest behaviour of {name(dishonest)} continues.")
     faults = (command for command in world.history.commands.values() if isinstance(command, c.Fault))

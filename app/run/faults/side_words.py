@@ -29,7 +29,7 @@ _COURSES: Final[dict[Course, _Words]] = {
     "unfinal": _Words(
         "not final",
         "{who} can make blocks with {held}, but can't finalise them.",
-        "Blocks are still made, but they don't become final.",
+        "Blocks are still being made, but they don't become final.",
     ),
     "running out": _Words(
         "runs out",

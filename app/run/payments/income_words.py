@@ -111,7 +111,7 @@ def _describe_risk(income: Income) -> str:
     side = income.views.find_side(income.block)
     if side is None:
         return ""
-    lack = "Nodes across the split don't have it" if side == "split" else "The main chain doesn't have it"
+    lack = "Nodes on the other side don't have it" if side == "split" else "The main chain doesn't have it"
     is_for_good = side == "split" and income.state == "final" and not get_promise(income.known.world).depth
     return f"{lack}." if is_for_good else f"{lack}, so this reward may still be lost."
 

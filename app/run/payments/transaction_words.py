@@ -310,7 +310,7 @@ def _describe_hindrance(reason: reasons.Hindrance, world: World) -> str:
                 )
             return (
                 f"It is number {rank} of {waiting} in the queue, and higher tips go first. "
-                f"Its turn comes in {blocks} blocks."
+                f"Its turn will come in {blocks} blocks."
             )
         case reasons.CrowdedOut(capacity):
             return (

@@ -212,11 +212,11 @@ def _build_turn(board: Board, slots: range, blocks: list[BlockRecord], now: int)
         return GridCell(f"{name}■", "good", words, entity)
     if slots[-1] >= now:
         return GridCell(
-            f"{name}◌", "pending", f"{name} has {where} and has made {plural(len(blocks), 'block')} so far.", entity
+            f"{name}◌", "pending", f"{name} has made {plural(len(blocks), 'block')} so far in {where}.", entity
         )
     if blocks:
         return GridCell(f"{name}◇", "warning", f"{name} made {len(blocks)} of {len(slots)} blocks in {where}.", entity)
-    return GridCell(f"{name}✕", "bad", f"{name} made no block in {where}.", entity)
+    return GridCell(f"{name}✕", "bad", f"{name} made no blocks in {where}.", entity)
 
 
 def _add_candidates(board: Board) -> None:

@@ -24,11 +24,11 @@ RACE_BLOCKS: Final = 30
 NOTHING: Final = GridCell("·", "muted")
 TEXTS: Final = """
 next block: proof-of-work/target
-Every hash has the same small chance of making a valid block. The search has no memory: however long it has taken, the
+Every hash has the same small chance of making a valid block. The search has no memory: however long it has run, the
 expected wait stays the same. This wait is the expected number of hashes divided by the hash rate of all running miners.
 
 difficulty: proof-of-work/bits
-How many hashes it takes on average to find a block. 1 TH is a million million hashes, and 1 PH a thousand times more.
+How many hashes it takes on average to find a block. 1 TH is a million million hashes, and 1 PH is 1000 TH.
 The protocol sets this number, not the miner, so a block that claims a different difficulty is invalid.
 
 hash rate: proof-of-work/target

@@ -403,7 +403,7 @@ Time is divided into slots. In each slot, one validator can propose a block and 
 validator votes once.
 
 committee: proof-of-stake/attestation
-The committee of a slot votes for the head it sees and for the checkpoints to link. Votes are signed messages, which
+The committee of a slot votes for the head it sees and for a link between checkpoints. Votes are signed messages, which
 count towards finality once a later block includes them.
 
 checkpoint: consensus/finality

@@ -273,7 +273,7 @@ PRESENTATION: Final = Presentation(
     has_fixed_coinbase=True,
     texts="""
 head: consensus/fork-choice
-A node builds on the last block it has seen decided. Proposals do not count.
+A node builds on the last block that it knows has been decided. Proposals do not count.
 
 proposer: tendermint/proposer
 In every round, each validator's priority grows by its power. The validator with the highest priority proposes, and the

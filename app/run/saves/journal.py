@@ -250,7 +250,7 @@ class Abandoned(NamedTuple):
         """Return the problem as a message."""
         if self.document:
             return f"An earlier run could not be saved. Its journal has been kept: {self.problem}"
-        return f"A journal could only be read in part, so its file has been kept: {self.problem}"
+        return f"A journal could only be partly read, so its file has been kept: {self.problem}"
 
 
 class _JournalContent(NamedTuple):
@@ -269,7 +269,7 @@ def find_journal(directory: Path) -> Path:
             _release(_lock(path))
         except StorageBusy:
             return path
-    raise MissingFile(f"No other chainroom is running with saves in {directory}.")
+    raise MissingFile(f"No other chainroom instance is running with saves in {directory}.")
 
 
 def is_open(directory: Path, run_id: str) -> bool:
@@ -438,7 +438,7 @@ def _decode_line(line: bytes, path: Path) -> dict[str, Any]:
     addition = msgspec.json.decode(line, type=dict[str, Any])
     if addition.get("rules_version", 0) > RULES_VERSION or addition.get("format_version", 0) > FORMAT_VERSION:
         raise NewerFile(
-            "was written by a newer chainroom. Update chainroom to open it. The file was left as it is", path
+            "was written by a newer version of chainroom. Update to open it. The file was left as it is", path
         )
     return addition
 
@@ -468,7 +468,7 @@ def _lock(path: Path) -> Any:
         try:
             lock.acquire()
         except Timeout:
-            raise StorageBusy("is being written by another chainroom", path) from None
+            raise StorageBusy("is being written by another chainroom instance", path) from None
     return lock
 
 

@@ -247,5 +247,5 @@ def _give_network(saves: Saves, record: ClassRecord, scenario: Scenario, seed: i
     """Return a new network for a class that has no saved run. Raises ClassIsOpen."""
     check_is_free(saves, record)
     if record.has_begun:
-        saves.on_notice(f"The class {record.title} has no saved network, so it gets a new one, with new coins.")
+        saves.on_notice(f"The class {record.title} has no saved network, so it will get a new one, with new coins.")
     return seat_class(build_session(scenario, seed, None), record)

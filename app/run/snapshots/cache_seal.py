@@ -67,7 +67,7 @@ def _check_seal(file: BinaryIO, path: Path) -> tuple[bytes, bytes]:
     found, digest, head_bytes = _PREFIX.unpack(file.read(_PREFIX.size).ljust(_PREFIX.size))
     head = file.read(head_bytes)
     if not hmac.compare_digest(found, _compute_seal(_read_key(), path.name, digest + head)):
-        raise StorageError("is damaged, or from another user or installation", path)
+        raise StorageError("is damaged, or belongs to another user or installation", path)
     return head, digest
 
 

@@ -10,7 +10,7 @@ from app.terminal.figures.sheet import MARKS, STATE_PENS, Sheet
 PER_ROW: Final = 5
 CARD_ROWS: Final = 3
 MAX_CELLS: Final = 22
-LEGEND: Final = "Height and miner; seconds since the block before; payments taken / waiting"
+LEGEND: Final = "Height and miner; seconds since the last block; payments included / waiting"
 
 
 def count_rows(cards: Sequence[Card]) -> int:

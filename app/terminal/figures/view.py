@@ -157,7 +157,7 @@ class FigureView(CanvasWidget):
         if not (self._digits and isinstance(scale, Drag) and _has_numbers(scale)):
             return ""
         nearest = _get_number(scale, _find_value(scale, int(self._digits)))
-        return "" if nearest == int(self._digits) else f"The nearest to {self._digits} here is {nearest}. "
+        return "" if nearest == int(self._digits) else f"The closest value to {self._digits} is {nearest}. "
 
     def map_spots(self) -> Canvas:
         """Return a drawing in which everything has arrived, and the cells of scales have their values."""

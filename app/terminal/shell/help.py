@@ -29,8 +29,8 @@ _TITLES = {
 """Titles for parts that have none and whose class name would be unclear."""
 ABOUT = {
     "NetworkMap": (
-        "Every dot is a node: a computer with a copy of the chain. Its shape and colour show which block is its "
-        "newest; ○ means the node is switched off. "
+        "Every dot is a node: a computer with a copy of the chain. Its shape and colour indicate its latest "
+        "block; ○ means the node is switched off. "
         "A bright dot with a tail is a block travelling along a link, and a dim "
         "one is a payment. A ring marks a newly found block, and ✕ a cut link. To look up a term, close this help, "
         f"then press {name_key('app.glossary')}."

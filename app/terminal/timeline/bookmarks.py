@@ -44,8 +44,7 @@ LONGEST_CODE = 800
 DIALOG_ROWS = 8
 CAPTION_NOTE_ROWS = 2
 WITHOUT_CAPTIONS = (
-    "It doesn't contain the captions. To share the captions, send the saved file, "
-    "which also includes any speaker notes."
+    "It doesn't contain the captions. To share them, send the saved file, which also includes any speaker notes."
 )
 
 

@@ -234,7 +234,7 @@ class _Painter:
         for box in boxes:
             draw_box(self.canvas, box.left, y, _build_box(box.timed), size)
         if not boxes:
-            self.canvas.put(self._left, middle, "no block in this time", "muted")
+            self.canvas.put(self._left, middle, "no blocks in this period", "muted")
         elif boxes[0].timed.block.height:
             couple(self.canvas, 0, boxes[0].left, middle, boxes[0].timed.block.state)
         for before, after in pairwise(boxes):

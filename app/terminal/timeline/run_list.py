@@ -364,7 +364,7 @@ class OpenDialog(ChoiceDialog):
         if key.startswith(f"{OPEN}/"):
             raise Refused("This run is open. Leave it before you delete it.")
         if key.startswith(f"{LIVE}/") and run is not None and _is_served(run, self.app.class_run):
-            raise Refused("Your class is in this run. Stop serving it first.")
+            raise Refused("Your class is using this run. Stop serving the class first.")
         return self._get_own_entry(key)
 
     def _ask_to_delete(self, key: str, other: str) -> None:

@@ -72,7 +72,7 @@ class AccountDialog(Dialog):
             return wallets.add_watched(label, address) if address else wallets.add_account(label, preset)
 
         lead = (
-            "Your recovery phrase also restores the key of this account, so there is nothing new to write down. "
+            "Your recovery phrase also restores this account's key, so there is nothing new to write down. "
             "If you enter an address below, the account is watch-only: you can't spend from it. An Ethereum account "
             "has the same address and key as in MetaMask."
         )
@@ -352,7 +352,7 @@ def describe_refusal(draft: Draft) -> str:
         text = f"▲ Your earlier payments come first, then {problem.message}."
         return (
             f"{clean(text, 400)}\nThis payment will wait until more coins arrive. To cancel it, select it in the "
-            f"history, and press {name_key('wallet.cancel')}."
+            f"history and press {name_key('wallet.cancel')}."
         )
     reason = problem.message
     if problem.rule == "access/send":  # the engine's text lists addresses, and is part of a run's digest

@@ -325,7 +325,7 @@ async def _choose_proposal(app: WalletProgram, kept: Sequence[MultisigProposal])
         sender = holders.describe(proposal.policy.address)
         note = f"from {sender}, {len(proposal.signatures)} of {proposal.policy.threshold} signatures"
         choices.append(Choice(str(index), title, note))
-    choices.append(Choice("other", "Open another one", "from a text or a file"))
+    choices.append(Choice("other", "Open another one", "from pasted text or a file"))
     chosen = await app.push_screen_wait(ChoiceDialog("Partially signed payments", choices))
     if chosen == "other":
         return await _ask_proposal(app)

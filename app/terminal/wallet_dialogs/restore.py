@@ -363,7 +363,7 @@ class RestoreWallet(Dialog):
         lead += " Coins here are simulated, so don't use a phrase that protects real funds."
         lead += f" {NOT_RESTORED}"
         if wallets.exists:
-            lead += " Your existing wallets stay unchanged."
+            lead += " Your existing wallets won't be changed."
         super().__init__(PhraseForm(lead, words, ask_password))
 
     def _take_back(self, words: PhraseFields, typed: str) -> None:

@@ -118,7 +118,7 @@ class WordsForm(Form):
     def _go_on(self, values: Values) -> object:
         grid = self._grid
         if not grid.was_revealed:
-            raise Refused(f"Press {REVEAL_KEY} to show the words, and write them down first.")
+            raise Refused(f"Press {REVEAL_KEY} to show the words, then write them down.")
         if self.app.press_guard.is_double:  # its first half has revealed them
             raise Refused("Write the words down first, then press enter again.")
         grid.reveal(is_revealed=False)

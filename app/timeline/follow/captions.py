@@ -176,7 +176,7 @@ class Captioner:
         """Return which block competes with this one, if any."""
         for other in get_index(self.world).get_at_height(block.height, self.at_us):
             if other is not block and self.view.observer.known.get_status(other) != "lost":
-                return f"There is a fork: it is competing with {self._name(other)}."
+                return f"There is a fork: its block is competing with {self._name(other)}."
         return ""
 
     # Parts -----------------------------------------------------------------------------------------------------------

@@ -69,7 +69,7 @@ def build_backtest_table(allocation: Allocation | None) -> Table[Backtest]:
 
     def explain(backtest: Backtest) -> Explanation:
         text = (
-            "The mix was chosen using the first half of the data and held through the second, without fees. Its risk "
+            "The mix was chosen using the first half of the data and held for the second half, without fees. Its risk "
             f"went from {backtest.chosen.volatility:.2f} to {backtest.later_volatility:.2f} % per minute."
         )
         return Explanation(backtest.name.replace("_", " "), numbers=_list_weights(backtest.chosen), text=text)

@@ -95,7 +95,7 @@ class Replay(NamedTuple):
             return f"{call} pays {caller} {paid}."
         books = "has already" if stop.has_written else "still hasn't"
         times = "once" if len(stop.payments) == 1 else plural(len(stop.payments), "time")
-        return f"This function has paid {caller} {times}, and {books} updated the books."
+        return f"This function has paid {caller} {times} and {books} updated the books."
 
     def build_flows(self, index: int, label: str) -> FlowsFigure:
         """Return the contract's coins at a stop, and what its caller has got."""

@@ -115,7 +115,7 @@ _DIGEST: Final = Explanation(
     "The digest of the run",
     "",
     (),
-    "A hash over every record up to this one. A replay, or the same scenario and seed on another machine, must show "
+    "A hash of every record up to this one. A replay, or the same scenario and seed on another machine, must show "
     "the same digest here; the first event at which it differs is where the two runs diverge.",
 )
 

@@ -41,7 +41,7 @@ def build_public_chain(simulation: Simulation, _holders: Holders, at_us: TimeUs)
     anchoring = get_anchoring(simulation.world)
     if anchoring is None:
         kind = world.access.kind
-        return NotThere("Public chain", f"This network is {kind}. Only a hybrid network is anchored in another chain.")
+        return NotThere("Public chain", f"This network is {kind}. Only a hybrid network is anchored to another chain.")
     public = anchoring.public.world
     head = get_canonical(public, at_us)
     final = get_finalized(public, at_us)

@@ -70,7 +70,7 @@ _MEANINGS: Final = {
     "transactions_root": "The Merkle root of the transactions, used to prove that a transaction is in the block.",
     "receipts_root": "The Merkle root of the transactions' receipts.",
     "gas_used": "The gas used by the block's transactions.",
-    "base_fee_per_gas": "The burned base fee, in units per gas.",
+    "base_fee_per_gas": "The base fee that is burned, in units per gas.",
     "consensus": "Protocol data, such as a target, slot or signature. The ledger ignores it.",
 }
 

@@ -109,7 +109,7 @@ def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
             return describe_error(error)
     if _HASH.fullmatch(query):
         return f"No block or transaction whose hash begins or ends with {query} had been published by {moment}."
-    return f"Nothing at {moment} matches “{query[:60]}”. You can search for {ALLOWED}."
+    return f"Nothing matches “{query[:60]}” at {moment}. You can search for {ALLOWED}."
 
 
 def build_row(result: SearchResult) -> tuple[Cell, ...]:

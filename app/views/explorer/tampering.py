@@ -256,7 +256,7 @@ def _build_race(copy: StoredCopy, at_us: TimeUs, rate: int) -> NamedValue:
     """Return the outcome of the copy against the other nodes' branch."""
     world = copy.world
     total = max(1, compute_network_hash_rate(copy.world, at_us))
-    share = f"{rate * 100 // total} % of all hash rate"
+    share = f"{rate * 100 // total} % of total hash rate"
     if list_refused(copy):
         return NamedValue("race", "outcome", "refused by all others", "bad", note=share, has_why=True)
     if not copy.is_changed:

@@ -32,7 +32,7 @@ DECADES: Final = 4
 """The scale ends at 0.01 %."""
 TITLE: Final = "When was it safe?"
 ASSUMPTIONS: Final = (
-    "The theory assumes that the attacker has mined in secret since the payment, "
+    "The theory assumes that the attacker has been mining in secret since the payment, "
     "keeps this share of the hash rate, and never gives "
     "up. It ignores stale blocks and broken connections, which help attackers. Press ← or → to change the share, and "
     f"{name_key('run.ahead')} to see how often the payment is lost in simulated futures. "

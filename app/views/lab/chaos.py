@@ -141,4 +141,4 @@ def _describe_causes(simulation: Simulation, failure: ChaosFailure) -> Iterator[
         if step.command in accepted:
             yield describe_command(simulation.world, step.command)
         else:  # its values may make no sense
-            yield f"The command {step.command.__struct_config__.tag} was given."
+            yield f"The command {step.command.__struct_config__.tag} was issued."

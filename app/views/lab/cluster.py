@@ -159,5 +159,5 @@ def _run_job(engine_hash: str, job: bytes) -> Any:
 
 def _describe_other_release(machine: str) -> WorkInterrupted:
     return WorkInterrupted(
-        f"{machine} doesn't have this release of chainroom. Install this release there, then restart it."
+        f"{machine} doesn't have this release of chainroom. Install it there, then restart the process."
     )

@@ -194,7 +194,7 @@ BAR_CELLS: Final = 10
 def summarize_scores(scores: Sequence[Score], caption: str = "") -> ExperimentResult:
     """Return the time to finality under each protocol."""
     failures = describe_failed_runs(scores)
-    text = f"{plural(len(scores), 'protocol')} compared. Press enter to see all figures."
+    text = f"{plural(len(scores), 'protocol')} compared. Press enter to see all the figures."
     if len(failures) > 1:
         failures = [f"Safety or liveness failed under {len(failures)} protocols."]
     return ExperimentResult(
@@ -299,7 +299,7 @@ EXPERIMENTS: Final = (
         title=SPIES,
         key="",
         page="timeline.futures:trace_payers",
-        unit="payments whose sender is found, %",
+        unit="payments traced to their sender, %",
         why=(
             "A payment names an address, not a person, but it starts at the payer's computer. In a network of 200 "
             "nodes, spies guess that the first node to send them a payment is that computer, and they often know who "

@@ -39,7 +39,7 @@ def read_table(path: Path, columns: list[str], key: Row) -> tuple[list[str], lis
     for number, cells in enumerate(body, 2):
         if len(cells) != len(head) or not _is_written_by_python(cells[head.index("virtual_seconds")]):
             raise ChainroomError(
-                f"{path} can't be continued: another program, such as a spreadsheet, has changed row {number}. "
+                f"Can't add to {path}: another program, such as a spreadsheet, has changed row {number}. "
                 "Use --csv to specify a new file."
             )
     rows: list[Row] = [{name: cell for name, cell in zip(head, cells, strict=True) if name} for cells in body]

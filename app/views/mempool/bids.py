@@ -109,7 +109,7 @@ def _describe(bids: Bids, ledger: LedgerParameters) -> str:
         whose = "the last of yours" if len(bids.mine) > 1 else "yours"
         if position >= bids.ready:
             return f"{whose.capitalize()} is held up and can't go into the next block. {why}"
-        prospect = "It fits into the next block." if position < bids.taken else "It has to wait."
+        prospect = "It will fit in the next block." if position < bids.taken else "It has to wait."
         return f"With a tip of {write_tip(position)}, {whose} ranks {position + 1} of {len(bids.ranked)}. {prospect}"
     if not bids.taken:
         return f"None of these can go into the next block. Press {name_key('thing.why')} to see why."

@@ -133,7 +133,7 @@ class _Layout(NamedTuple):
         names = {column: f"column {column + 1}" for column in {*filled, *self.columns[:2]}}
         names |= {column: f"“{title}”" for column, title in enumerate(self.heading) if title}
         recipient, amount, memo = self.columns
-        text = f"Recipients are from {names[recipient]}, amounts from {names[amount]}"
+        text = f"Recipients come from {names[recipient]}, amounts from {names[amount]}"
         if memo in names:
             text += f", memos from {names[memo]}"
         unused = [names[column] for column in sorted(names) if column not in self.columns]

@@ -74,7 +74,7 @@ def parse_labels(text: str) -> ParsedLabels:
         key = get_key(record)
         earlier = records.get(key, {})
         if earlier.get("label") and record.get("label", earlier["label"]) != earlier["label"]:
-            reason = f"it replaces the label '{earlier['label']}' of an earlier line"
+            reason = f"it replaces the label '{earlier['label']}' from an earlier line"
             problems.append(LabelProblem(f"line {number}", reason))
         records[key] = {**earlier, **record}
     if len(records) > MAX_LABELS:

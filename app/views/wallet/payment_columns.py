@@ -74,7 +74,7 @@ def find_columns(titles: Sequence[str], get_column: GetColumn, resolve: Resolve)
         named = [0] if is_usual else others
     named = named or _find_recipients([re.split("[,;]", title)[0] for title in titles])  # as in “Name, first name”
     if not named:
-        raise UnclearHeading("there is no column of recipients; give it the heading “recipient”")
+        raise UnclearHeading("no recipient column was found; give that column the heading “recipient”")
     likely = _list_likely_recipients(titles, named, others, get_column, resolve)
     if is_usual and 0 in named and any(map(resolve, get_column(0))):  # an address in third place may be a memo
         likely = [0, *likely]
@@ -110,7 +110,7 @@ def _choose_amount(titles: Sequence[str], get_column: GetColumn) -> tuple[int, l
     plainest = _find_plainest_amount(titles)
     amount, doubts = _choose(titles, amounts, plainest, "amounts")
     if plainest is not None and plainest not in amounts:
-        doubts.append(f"the amounts are from “{titles[amount]}”, not from “{titles[plainest]}”")
+        doubts.append(f"the amounts come from “{titles[amount]}”, not from “{titles[plainest]}”")
     return amount, doubts
 
 
@@ -165,7 +165,7 @@ def _choose(
             left, right = sorted((fullest, column))
             raise UnclearHeading(f"“{titles[left]}” and “{titles[right]}” could both be the {what}; remove one")
         rival = fullest if column == preferred else column
-        return preferred, [f"the {what} are from “{titles[preferred]}”, not from “{titles[rival]}”"]
+        return preferred, [f"the {what} come from “{titles[preferred]}”, not from “{titles[rival]}”"]
     return fullest, []
 
 

@@ -305,7 +305,7 @@ _TO_OTHERS: Final[dict[State, str]] = {
     ),
 }
 _EXPLAIN: Final[dict[State, str]] = {
-    "final": "Block {view.height} includes it, and is {promise.final}: {view.confirmations} confirmations, including "
+    "final": "Block {view.height} includes it and is {promise.final}: {view.confirmations} confirmations, including "
     "the block itself. {promise.keeps}",
     "confirmed": "Block {view.height} includes it: {progress}. {outlook}",
     "failed": "Block {view.height} includes it. {why} The fee is charged because the nodes still had to run it.",

@@ -24,4 +24,4 @@ def test_warns_of_the_memory_that_a_shared_moment_needs(
 @pytest.mark.parametrize("command", ["replay", "tell", "analyse"])
 def test_does_not_echo_a_rejected_moment(chainroom: Callable[..., Result], command: str) -> None:
     result = chainroom(command, PREFIX + "A" * 3000)
-    assert result.stderr == "chainroom: This line is damaged: copy all of it again.\n"
+    assert result.stderr == "chainroom: This line is damaged: copy it again in full.\n"

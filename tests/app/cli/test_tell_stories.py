@@ -15,7 +15,7 @@ PLOTS = {
     "attack-reentrancy": ("16m", "two banks", "again and again", "reverted"),
     "attack-sandwich": ("22m", "wait in the mempool", "before a careless trade", "minimum output"),
     "auctions": ("8m", "up for sealed bids", "wins “", "revealed bids was", "unrevealed bids are forfeited"),
-    "classroom-hybrid": ("2m", "members-only", "can't show that its entries are true", "is anchored"),
+    "classroom-hybrid": ("2m", "members-only", "can't prove the entries are true", "is anchored"),
     "classroom-private": ("9m", "members-only", "confidential message", "refused", "can now read", "no longer propose"),
     "crowdfunding": ("13m", "pledged", "is funded", "missed its goal"),
     "dao": ("13m", "proposes", "was rejected", "was accepted", "was executed"),

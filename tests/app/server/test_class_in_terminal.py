@@ -126,7 +126,7 @@ async def test_the_network_to_which_a_class_returns_after_its_lesson_is_not_dele
         [key] = (key for key, row in dialog._runs.rows.items() if row.run and row.run.tag.id == network)
         dialog.show_choices(dialog.find(""), key)
         await player.press("f8")
-        await player.see("Your class is in this run")
+        await player.see("Your class is using this run")
 
 
 async def test_deleting_a_class_spares_the_small_network_of_which_it_got_a_copy(home, tmp_path):

@@ -197,7 +197,7 @@ async def test_a_terminal_cannot_open_another_run_during_a_class(joined: Joined)
         await wait_until(lambda: joined.session is not None and joined.session.now_us >= 5 * MINUTE)
         session = joined.session
         await pilot.press("i", "enter")  # the first lesson
-        await wait_until(lambda: any("press q to quit first" in notice for notice in joined.notices))
+        await wait_until(lambda: any("Press q to quit before" in notice for notice in joined.notices))
         assert joined.session is session
 
 

@@ -90,9 +90,9 @@ def test_a_worthless_signal_is_reported_as_such(view: BlockWindow) -> None:
     momentum = next(strategy for strategy in unsteady if strategy.name == "momentum")
     assert momentum.trades is not None
     assert momentum.trades > 1
-    assert momentum.verdict.startswith("It didn't help here: ")
+    assert momentum.verdict.startswith("This signal didn't help: ")
     assert {signal.verdict for signal in read_signals(view, dict.fromkeys(heights, 1.0))} == {
-        "It never led to a trade."
+        "This signal led to no trades."
     }
 
 

@@ -68,7 +68,7 @@ TABLES: Final = ("calls", "events", "storage")
 LISTS: Final = build_key_link(f"{name_key('go.panel')} contracts and library", name_key("go.panel"))
 OF_LIBRARY: Final = "library "
 """In a location's subject, it comes before the name of a contract that is not deployed."""
-MOVED: Final = f"You are now in the network “{WORKSHOP}”, where one coin is 1 ether."
+MOVED: Final = f"You are now in the “{WORKSHOP}” network, where one coin is 1 ether."
 NOT_DEPLOYED: Final = Story("Not deployed in this run. Open the About tab to learn more, or the Use tab to deploy it.")
 OWN_CONTRACT: Final = Story("This is your own contract. Call it in the Use tab, and see its logs in the Events tab.")
 

@@ -136,7 +136,7 @@ def _ask_contract_attack(app: Program, attacks: list[Exploit]) -> None:
                 _show_attack(app, found[attack])
             elif attack.title == title:
                 app.show_notice(
-                    f"This attack happens {attack.due}. Press {describe_way(app, 'run.faster')} to get there faster."
+                    f"This attack happens {attack.due}. Press {describe_way(app, 'run.faster')} to speed up the run."
                 )
 
     app.push_screen(ChoiceDialog("Attacks on contracts", choices), open_chosen)

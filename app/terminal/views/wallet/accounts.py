@@ -117,7 +117,7 @@ async def add_shared(app: WalletProgram) -> None:
     need_wallet(app)
     lead = (
         "On the first line, enter the number of signatures needed. Then enter one key per line: the name of your "
-        "account, or another person's public key. They can find it in their menu (e), under “Show the public key”. To "
+        "account, or another person's public key. They can find theirs in the menu (e) under “Show the public key”. To "
         "restore an account, replace the text with its lines from the paper backup."
     )
     known = [clean(account.label, 40) for account in app.wallets.get_all() if account.public_key is not None]

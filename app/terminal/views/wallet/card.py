@@ -67,8 +67,8 @@ def build_invitation(wallets: Wallets) -> list[Line]:
     rest = [
         "",
         "Start paying right away with a throwaway account,",  # short enough to fit next to a lesson
-        "which you can keep later. Or spend two minutes on",
-        "making a wallet, which holds the key to your coins.",
+        "which you can keep later. Or spend two minutes",
+        "creating a wallet, which holds the key to your coins.",
     ]
     if problem:
         reasons = wrap(f"{problem.describe()}.", 66)

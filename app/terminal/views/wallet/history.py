@@ -30,10 +30,10 @@ from app.views.wallet.payment_history import (
 )
 
 NO_PAYMENTS: Final = (
-    f"No payments yet in this network. Press {name_key('wallet.faucet')} for coins, "
+    f"No payments on this network yet. Press {name_key('wallet.faucet')} for coins, "
     f"{name_key('run.open')} for earlier networks."
 )
-ELSEWHERE: Final = f"No payments yet in this account. Press {name_key('wallet.next')} for the next one."
+ELSEWHERE: Final = f"No payments in this account yet. Press {name_key('wallet.next')} to switch accounts."
 NONE_FOUND: Final = (
     f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all."
 )
@@ -137,7 +137,7 @@ class PaymentHistory(PaymentRows):
             found = payments.compute_account(address, sys.maxsize).list_history()  # the screen lists only the newest
             return build_csv(filter_payments(found, self.words, holders, get_label), holders, get_label)
 
-        which = f"only the payments with “{clean(self.words, 30)}”. To export all, clear the search"
-        contents = which if self.words else "all payments of this account"
+        which = f"only the payments with “{clean(self.words, 30)}”. To export them all, clear the search"
+        contents = which if self.words else "all of this account's payments"
         lead = f"The file contains {contents}."
         self.app.push_screen(build_save_dialog("history.csv", build, lead=lead))

@@ -99,7 +99,7 @@ class SystemToolchain:
         return PINNED
 
     def advise_other_compiler(self) -> str:
-        return "put a solc of that version on your path"
+        return "put that version of solc on your path"
 
     def get_folder(self) -> Path:
         return get_cache() / "solidity"

@@ -38,7 +38,7 @@ ATTACKS: Final = (
 )
 HEADLINES: Final = (
     "Customers pay into two purses; one of them lets anyone set its owner.",
-    "A stranger called set_up on the open purse, as anyone could, and now owns it.",
+    "Anyone can call set_up on the open purse. A stranger did, and now owns it.",
     "The safe purse checked the caller and still belongs to its owner.",
 )
 

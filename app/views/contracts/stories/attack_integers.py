@@ -28,7 +28,7 @@ ATTACKS: Final = (
         function="transfer_all",
         is_success=False,
         stop=Breakpoint("safe_token", "transfer_all", ""),
-        clue="The product does not fit in 256 bits, so the overflow check reverts.",
+        clue="The product does not fit in 256 bits, so the overflow check reverts the call.",
         due_us=TRIED_US,
     ),
 )

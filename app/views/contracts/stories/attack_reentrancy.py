@@ -39,7 +39,7 @@ ATTACKS: Final = (
         is_success=False,
         stop=Breakpoint("fixed_vault", "withdraw", "raw_call(msg.sender"),
         clue=(
-            "The balance is set to 0 before the coins are sent, and a lock reverts everything on a second withdrawal."
+            "The balance is set to 0 before the coins are sent, and a lock makes a second withdrawal revert everything."
         ),
         due_us=TRIED_US,
     ),

@@ -17,12 +17,12 @@ CAVEAT: Final = "The chain can't know whether a deed represents a real asset."
 PHASES: Final = ("bids are sealed", "bids are opened", "to be settled", "settled")
 BAR: Final = 16
 SENTENCES: Final = {
-    "Started": "{seller} puts “{text}” up for {how} bids.",
+    "Started": "{seller} puts “{text}” up for {how} bidding.",
     "Settled": "{winner} wins “{text}” for {price:coins}.",
     "Bid": "{bidder} bids {amount:coins} in the open auction; others have at least five minutes to bid higher.",
     "Committed": "{bidder} submits a sealed bid with a deposit of {deposit:coins}.",
     "Revealed": "{bidder} reveals a bid of {amount:coins}.",
-    "Forfeited": "{bidder} did not reveal the bid and loses the deposit to the seller.",
+    "Forfeited": "{bidder} did not reveal their bid and loses their deposit to the seller.",
 }
 
 

@@ -11,7 +11,7 @@ from chain.theory.amm import compute_arbitrage_bounds
 from chain.units import COIN, format_amount
 
 LATEST: Final = 5
-REMARK: Final = "The loan is repaid after the sale. If step 3 earned less than step 4 costs, everything would revert."
+REMARK: Final = "The loan is repaid after the sale. If step 3 didn't cover the cost of step 4, everything would revert."
 NAMES: Final = tuple(label.replace("_", " ") for label in POOLS)
 
 

@@ -25,7 +25,7 @@ SENTENCES: Final = {
     "Revoked": "{subject}'s {kind} was revoked ({reason}) and will never be valid again.",
     "KeyAdded": "{identity} registered a signing key for their identity.",
     "KeyRevoked": "{identity} revoked a key.",
-    "GuardianChanged": "{identity} named {guardian} as guardian in case the key gets lost.",
+    "GuardianChanged": "{identity} named {guardian} as guardian in case they lose their key.",
     "RecoveryAsked": "{controller} asked for control of {identity}'s identity; {identity} has three days to refuse.",
     "RecoveryRefused": "{identity} still has the key and refused the takeover.",
     "ControllerChanged": "{controller} now controls {identity}'s identity.",

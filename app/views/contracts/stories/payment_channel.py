@@ -8,7 +8,7 @@ from app.figures.flows import Flow, FlowsFigure, Holder, Slot, route_flows
 from app.views.contracts.reader import ContractReader, EmittedEvent, Story
 from chain.economy.applications.payment_channel import PAYMENTS, PRICE, count_payments
 
-OPENING: Final = "The reader is opening a one-way payment channel to the shop, with enough for a thousand payments."
+OPENING: Final = "The reader is opening a one-way payment channel to the shop, with funds for a thousand payments."
 CAVEAT: Final = "The chain can't know whether the shop delivered the pages."
 MILESTONE: Final = 250
 """Payments from one headline to the next."""

@@ -18,8 +18,8 @@ SENTENCES: Final = {
     "Locked": "{owner} locked {coins:1} CR in a vault.",
     "Freed": "{owner} withdrew {coins:1} CR from the vault.",
     "Minted": "{owner} minted {amount:1} STC, each meant to be worth a dollar.",
-    "Repaid": "{payer} repaid {amount:1} STC, which were burnt.",
-    "Liquidated": "{owner} had too little collateral: the {liquidator} burnt {repaid:2} STC of the debt "
+    "Repaid": "{payer} repaid {amount:1} STC, which were burned.",
+    "Liquidated": "{owner} had too little collateral: the {liquidator} burned {repaid:2} STC of the debt "
     "and took {coins:1} CR, worth 13 % more.",
 }
 LIE: Final = (

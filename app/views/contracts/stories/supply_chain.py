@@ -30,7 +30,7 @@ STATES: Final[dict[str, Tone]] = {
 }
 SENTENCES: Final = {
     "Made": "{maker} registered a harvest of {quantity} kg of {product}: batch #{batch}.",
-    "Offered": "{holder} offers batch #{batch} to {receiver}, who must confirm it.",
+    "Offered": "{holder} offers batch #{batch} to {receiver}, who must confirm receipt.",
     "Handed": "{receiver} confirmed that batch #{batch} came from {giver}.",
     "Recalled": "{who} recalled batch #{batch} from {maker}: {reason}. The recall affects {count}, {left}.",
     "mixed": "{maker} mixed batches {parents} into batch #{batch}: {quantity} kg of {product}.",

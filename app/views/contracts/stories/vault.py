@@ -11,7 +11,7 @@ from chain.contracts.library import load_artifact
 from chain.units import SECOND
 
 OPENING: Final = "Five owners are deploying a vault."
-CAVEAT: Final = "The chain checks keys. It can't know whether their owners still hold them."
+CAVEAT: Final = "The chain checks keys. It can't know whether the owners still hold them."
 MAX_ROWS: Final = 9
 PERSON: Final = 9
 """Width of an owner's column."""

@@ -137,10 +137,10 @@ class RealBlock:
         if self.rules.network.name == "signet":
             yield skip_check("signet signature", "A signet's blocks must also be signed by its operators (BIP 325).")
         if len(self.block.transactions) > 1:
-            yield skip_check("no double spend", "The full chain is needed to check that its inputs were unspent.")
+            yield skip_check("no double spend", "The full chain is needed to check that the inputs were unspent.")
             yield MATURITY
             yield skip_check("signature limit", "Signature checks in redeem scripts and witnesses were not counted.")
-        yield skip_check("place in the chain", "The chain is needed to check its target, time, height and version.")
+        yield skip_check("place in the chain", "The chain is needed to check the target, time, height and version.")
 
     def _iter_content_checks(self) -> Iterator[DataCheck]:
         count = plural(len(self.block.transactions), "transaction")
@@ -173,7 +173,7 @@ class RealBlock:
                     return
                 findings[check.finding] += 1
         if unknown := findings[CheckOutcome.UNKNOWN]:
-            yield skip_check("lock times", f"The chain is needed to check its {plural(unknown, 'time lock')}.")
+            yield skip_check("lock times", f"The chain is needed to check the block's {plural(unknown, 'time lock')}.")
         elif findings:
             yield DataCheck("lock times", CheckOutcome.OK, "Its transactions can be mined at its stated height.")
 
@@ -253,7 +253,7 @@ class RealBlock:
         paid = f"The coinbase pays {format_bitcoin(self.reward)}"
         if None in fees:
             return DataCheck(
-                "reward", CheckOutcome.UNKNOWN, f"{paid}. The maximum reward depends on fees that are unknown."
+                "reward", CheckOutcome.UNKNOWN, f"{paid}. The maximum reward depends on the fees, which are unknown."
             )
         limit = subsidy(self.height or 0, self.rules.network.parameters.subsidy_halving_interval) + sum(
             filter(None, fees)

@@ -135,7 +135,7 @@ class RealEthereumTransaction:
         if "authorizations" in self.items:
             yield skip_check("authorizations", "The chain skips any with an invalid signature, chain ID or nonce.")
         yield skip_check("account", "The chain is needed to check the nonce and balance.")
-        yield skip_check("base fee", "The chain is needed to check that it offers enough per gas.")
+        yield skip_check("base fee", "The chain is needed to check that the fee per gas is high enough.")
         yield skip_check("execution", "No code was run. It may fail, or behave differently from what the review says.")
 
     def _break_later_rule(self, name: str, rule: str, problem: str, newest_type: int) -> DataCheck:

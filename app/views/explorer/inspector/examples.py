@@ -121,7 +121,7 @@ EXAMPLES: Final = {
     "segwit": Example("SegWit", "The ID excludes the signature (P2WPKH).", _spend_segwit),
     "taproot": Example("Taproot by key", "One Schnorr signature (P2TR).", partial(_spend_taproot, by_script=False)),
     "tapscript": Example(
-        "Taproot by script", "The same output, spent by its hidden script.", partial(_spend_taproot, by_script=True)
+        "Taproot by script", "The same output, spent using its hidden script.", partial(_spend_taproot, by_script=True)
     ),
 }
 GENESIS: Final = "genesis"

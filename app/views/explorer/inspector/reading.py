@@ -93,7 +93,7 @@ def _relate_to_blocks(payment: RealTransaction, blocks: Sequence[RealBlock]) -> 
             return replace(payment, rules=mined.rules, inclusion=mined.inclusion)
         if sources.intersection(block.tree[0]):
             payment = replace(
-                payment, rules=Rules(Network(block.rules.network.name, "like the block that it spends from"))
+                payment, rules=Rules(Network(block.rules.network.name, "same as the block it spends from"))
             )
     return payment
 

@@ -219,7 +219,7 @@ class RealTransaction:
             yield from self._iter_source_checks()
         yield from iter_lock_checks(self.transaction, self.rules)
         yield skip_check(
-            "confirmation", self.gaps.get(self.id, "The chain is needed to check whether it is confirmed.")
+            "confirmation", self.gaps.get(self.id, "The chain is needed to check whether the transaction is confirmed.")
         )
         if self.inclusion is None and not self.transaction.is_coinbase:
             yield skip_check(
@@ -228,7 +228,7 @@ class RealTransaction:
             )
 
     def _iter_source_checks(self) -> Iterator[DataCheck]:
-        yield skip_check("no double spend", "The full chain is needed to check that its inputs were unspent.")
+        yield skip_check("no double spend", "The full chain is needed to check that the inputs were unspent.")
         sources = (self.known.get(spending.prev_out.tx_id) for spending in self.transaction.vin)
         if any(source is None or source.is_coinbase for source in sources):
             yield MATURITY

@@ -34,7 +34,7 @@ USES: Final[dict[Source, str]] = {
     "set": "the run depends on the order of a set, which differs between processes. Sort it first",
 }
 SHARED: Final = "which all nodes share"
-ADVICE: Final = "Keep a node's memory in its agent's own attributes"
+ADVICE: Final = "Keep a node's state in its agent's own attributes"
 
 
 class _Repetition(NamedTuple):

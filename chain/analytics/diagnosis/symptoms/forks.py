@@ -36,7 +36,7 @@ def measure_stale_branch(facts: WindowFacts) -> Symptom:
 
 def measure_reorgs(facts: WindowFacts) -> Symptom:
     winners = [batch[0] for batch in facts.challenges if batch[0].is_on_chain]
-    won = facts.choose_words("arrived later replaced what this node already had", "followed a failed proposal won")
+    won = facts.choose_words("arrived later displaced what this node already had", "followed a failed proposal won")
     sentence = f"{format_count(len(winners), 'block')} that {won}"
     return Symptom(len(winners) / facts.span, sentence, winners)
 
@@ -138,5 +138,5 @@ def measure_lasting_rival(facts: WindowFacts) -> Symptom:
         for block, *rest in facts.challenges
         if not rest and block.parent in stale and block.arrival - facts.firsts[block.height].arrival > 3
     ]
-    sentence = f"{format_count(len(blocks), 'block')} kept extending a branch that had long fallen behind"
+    sentence = f"{format_count(len(blocks), 'block')} kept extending a branch that had long since fallen behind"
     return Symptom(min(len(blocks), 8), sentence, blocks)

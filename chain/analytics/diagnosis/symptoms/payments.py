@@ -66,7 +66,7 @@ def measure_overtaken(facts: WindowFacts) -> Symptom:
 
 def measure_delay(facts: WindowFacts) -> Symptom:
     blocks = facts.select(~facts.is_empty & facts.is_timely & (facts.oldest_omitted >= facts.delay))
-    sentence = f"payments often missed a block although this node had them {facts.delay:.2f} block intervals earlier"
+    sentence = f"payments often missed a block though this node had seen them {facts.delay:.2f} block intervals earlier"
     return Symptom(min(facts.delay, 2), sentence, blocks)
 
 

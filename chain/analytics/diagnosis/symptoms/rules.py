@@ -40,5 +40,5 @@ def measure_rejected_blocks(facts: WindowFacts) -> Symptom:
 def measure_size_limits(facts: WindowFacts) -> Symptom:
     """Return how often the limit in the headers changed. The side with the larger one has no block to reject."""
     blocks = [block for before, block in pairwise(facts.blocks) if block.gas_limit != before.gas_limit]
-    sentence = f"the size limit that blocks declare changed {format_count(len(blocks), 'time')}"
+    sentence = f"the declared block size limit changed {format_count(len(blocks), 'time')}"
     return Symptom(min(len(blocks), 4), sentence, blocks)

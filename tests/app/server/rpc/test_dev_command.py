@@ -74,7 +74,7 @@ def test_every_command_finds_a_killed_first_chain_as_last(start_node: Callable[.
 
     node = start_node("last")
     assert node.ask("eth_blockNumber") == "0x5"
-    assert "did not exit properly continues" in node.output.read_text(encoding="utf-8")
+    assert "ended unexpectedly continues" in node.output.read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(

@@ -177,4 +177,4 @@ async def test_a_typed_number_that_the_scale_lacks_is_named_also_after_a_refusal
         await learner.press("enter")
         assert "Too few." in learner.read_screen()
         await learner.press("2", "6")
-        assert "The nearest to 26 here is 30." in learner.read_screen()
+        assert "The closest value to 26 is 30." in learner.read_screen()

@@ -344,7 +344,7 @@ def test_every_block_transaction_and_node_can_be_explained(run: Simulation) -> N
     assert balance is not None
     assert (balance.title, balance.rule) == ("Balance", "ledger/account")
     assert "switched off" in explain_state(world, 2, TimeUs(90 * SECOND)).text
-    assert "has not arrived yet" in explain_state(world, 7, TimeUs(115 * SECOND)).text
+    assert "is still waiting for the block" in explain_state(world, 7, TimeUs(115 * SECOND)).text
 
 
 def test_copies_names_and_whole_hashes(run: Simulation) -> None:

@@ -85,7 +85,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Nom;Montant;Commentaire\nOmar;1;rent": Paid(["Omar 1: rent"]),
     # Paid with a warning
     "Name,Amount,Price,Total\nBakery,5,2,10": Paid(
-        ["Bakery 5"], ["Line 1: the amounts are from “Amount”", "Line 2 pays 5, not 5,2"]
+        ["Bakery 5"], ["Line 1: the amounts come from “Amount”", "Line 2 pays 5, not 5,2"]
     ),
     "Bakery,2,50 rent": Paid(["Bakery 2: 50 rent"], ["Line 1 pays 2, not 2,50"]),
     "Name,Amount,Date,Memo\nBakery,2,500": Paid(["Bakery 2"], ["Line 2 pays 2, not 2,500"]),
@@ -119,17 +119,17 @@ LISTS: dict[str, Paid | Refused] = {
     "Name,Amount,Room,Memo\nOmar,2,12": Paid(["Omar 2"], ["Line 2 pays 2, not 2,12"]),
     "Name;Amount;Room;Memo\nOmar,2,12,rent": Paid(["Omar 2: rent"], ["Line 2 pays 2, not 2,12"]),
     "Name,Amount,Total,Memo\nOmar,5,5,bus\nInes,7,12,lunch": Paid(
-        ["Omar 5: bus", "Ines 7: lunch"], ["Line 1: the amounts are from “Amount”", "Line 2 pays 5, not 5,5"]
+        ["Omar 5: bus", "Ines 7: lunch"], ["Line 1: the amounts come from “Amount”", "Line 2 pays 5, not 5,5"]
     ),
-    "Name;Betrag;Summe\nOmar;5;5\nInes;7;12": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts are from “Betrag”"]),
-    "Name;Coins;Total\nOmar;5;5\nInes;7;12": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts are from “Coins”"]),
-    "Name;Total;Amount\nOmar;5;5\nInes;12;7": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts are from “Amount”"]),
-    "Name,Amount,Fee,Total\nOmar,5,0.5,5.5": Paid(["Omar 5"], ["Line 1: the amounts are from “Amount”"]),
-    "Name,Amount,,Total\nOmar,5,,12\nInes,7,,": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts are from “Amount”"]),
-    "Name,Amount,Tax,Total\nOmar,5,0.5,5.5": Paid(["Omar 5"], ["Line 1: the amounts are from “Amount”"]),
+    "Name;Betrag;Summe\nOmar;5;5\nInes;7;12": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts come from “Betrag”"]),
+    "Name;Coins;Total\nOmar;5;5\nInes;7;12": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts come from “Coins”"]),
+    "Name;Total;Amount\nOmar;5;5\nInes;12;7": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts come from “Amount”"]),
+    "Name,Amount,Fee,Total\nOmar,5,0.5,5.5": Paid(["Omar 5"], ["Line 1: the amounts come from “Amount”"]),
+    "Name,Amount,,Total\nOmar,5,,12\nInes,7,,": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts come from “Amount”"]),
+    "Name,Amount,Tax,Total\nOmar,5,0.5,5.5": Paid(["Omar 5"], ["Line 1: the amounts come from “Amount”"]),
     "Name,Amount,Account\nOmar,2,Savings": Paid(["Omar 2"], ["Line 1: the recipients are from “Name”"]),
     "To,Contact,Amount\nOmar,Ines,2": Paid(["Omar 2"], ["Line 1: the recipients are from “To”"]),
-    "Name;Amount;Total\nOmar;2 pizzas;10": Paid(["Omar 10"], ["Line 1: the amounts are from “Total”"]),
+    "Name;Amount;Total\nOmar;2 pizzas;10": Paid(["Omar 10"], ["Line 1: the amounts come from “Total”"]),
     # Refused
     "Name;Amount;Total\nOmar;1.2E+03;1205": Refused(2, "not '1.2E+03'"),
     "Account,Payee,Amount\nSavings,Bakry,2": Refused(1, "“Account” and “Payee” could both be the recipients"),
@@ -145,7 +145,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Name,Contact,Amount\nBakry,Savings,2": Refused(2, "no recipient with this name"),
     "Name,Price,Line total\nBakery,2,10": Refused(1, "“Price” and “Line total” could both be the amounts"),
     "Name,Amount due,Amount paid\nBakery,2,10": Refused(1, "“Amount due” and “Amount paid” could both be the amounts"),
-    "Date,Counter Party,Reference,Amount\nMay,Bakery,rent,2": Refused(1, "there is no column of recipients"),
+    "Date,Counter Party,Reference,Amount\nMay,Bakery,rent,2": Refused(1, "no recipient column was found"),
     "Bakery,5\nName,Amount\nSavings,7": Refused(1, "before the heading on line 2"),
     "Books,Bakry,5\nMemo,Name,Amount\nRent,Savings,7": Refused(1, "before the heading on line 2"),
     "Books,Bakery,5\nMemo,Name,Amount": Refused(1, "before the heading on line 2"),
@@ -169,7 +169,7 @@ LISTS: dict[str, Paid | Refused] = {
         2, "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
     ),
     "to,memo,price,total\nBakery,rent,1,2": Refused(1, "“price” and “total” could both be the amounts"),
-    "a,amount,b,c\nBakery,1,x,y": Refused(1, "there is no column of recipients"),
+    "a,amount,b,c\nBakery,1,x,y": Refused(1, "no recipient column was found"),
     "memo,to,amount\nrent,Bakery,2,5": Refused(2, "it has more cells than the heading"),
     "to,amount,team,memo\nBakery,2,5,sales,rent": Refused(2, "it has more cells than the heading"),
     "to,amount,email\nBakery,2,5,a@b.org": Refused(2, "2,5 could be one number"),

@@ -66,7 +66,7 @@ async def test_every_experiment_produces_a_chart(start_still: Start, monkeypatch
         await pilot.press("right", "enter")
         await see("stale blocks, %", "Proof of Work with 12 nodes", "64.0 MB")
         await pilot.press("right", "enter")
-        await see("payments whose sender is found, %", "10 % spies", "Dandelion")
+        await see("payments traced to their sender, %", "10 % spies", "Dandelion")
         await pilot.press("1", "6", "up", "down", "left", "left")
         await see("3 protocols compared")
         kept = continue_document(build_document(app.session), lambda _: None, 10**9)  # as after a restart

@@ -50,7 +50,7 @@ async def test_words_stay_masked_until_revealed_and_wrong_words_are_reported(hom
         await player.see("•••••••")
         assert not any(re.search(rf"\b{word}\b", player.text) for word in words if len(word) > 6)
         await player.press("right", "enter")
-        await player.see("Press r to show the words, and write them down first.")
+        await player.see("Press r to show the words, then write them down.")
         await player.press("r")
         await player.see(*words)
         await player.press("r")

@@ -378,7 +378,7 @@ async def test_a_lists_warnings_come_before_its_review(home: Path, size: tuple[i
         await player.advance(0.1)
         await player.click("several +")
         await write(player, "Name,Amount,Memo,Total\nBakery,2,50 rent,2\nBakery,1,tea,3")
-        await player.see("Line 2 pays 2, not 2,50", "Line 1: the amounts are from “Amount”")
+        await player.see("Line 2 pays 2, not 2,50", "Line 1: the amounts come from “Amount”")
         await player.press("escape")
         await player.expect(TextDialog)
         await player.see("Bakery,2,50 rent")
@@ -470,7 +470,7 @@ async def test_scheduled_payments_are_sent_when_due_or_cancelled(home: Path, mon
         await player.until(lambda: session.now_us >= due_us or not session.is_playing, "time passes")
         assert session.now_us >= due_us
         session.is_playing = False
-        assert len(player.payments) == 1, "the wallet is locked"
+        assert len(player.payments) == 1, "The wallet is locked"
         await player.pay("cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l", "1", "bread")
         wallets.unlock(Secret(PASSWORD))
         await player.until(lambda: not wallets.schedule.entries, "sent")

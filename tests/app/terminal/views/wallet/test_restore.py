@@ -103,7 +103,7 @@ async def test_restoring_a_second_wallet_keeps_the_first(home: Path) -> None:
     async with play_with_coins(home) as player:
         before = player.app.wallets.accounts[0].address
         _, words = await start(player)
-        await player.see("existing wallets stay unchanged")
+        await player.see("existing wallets won't be changed")
         words[0].post_message(events.Paste("zoo"))
         await player.until(lambda: words[0].value == "zoo", "one word, once")
         words[0].post_message(events.Paste("zoo " * 11 + "wrong"))

@@ -423,7 +423,7 @@ async def test_past_balances_are_visible_but_cannot_be_spent(home: Path) -> None
     async with play_with_coins(home) as player:
         player.session.seek(0)
         player.app.show()
-        await player.see("No payments yet", "You are looking at the past")
+        await player.see("No payments on this network yet", "You are looking at the past")
         player.session.go_live()
         player.app.show()
         await player.see("✓ confirmed")
@@ -439,7 +439,7 @@ async def test_adds_watches_and_cycles_through_accounts(home: Path) -> None:
         await player.type("Savings")
         await player.press("enter")
         await player.home_again()
-        await player.see("▸ Savings", "No payments yet in this account")
+        await player.see("▸ Savings", "No payments in this account yet")
         faucet = player.session.simulation.world.faucet.address
         await player.press("W")
         dialog = await player.expect(AccountDialog)
