@@ -80,7 +80,7 @@ def _list_groups(as_json: bool) -> None:
 
 @lesson.command("start", short_help="Start a lesson, or several.")
 @click.argument("names", nargs=-1, required=True, shell_complete=offer("lesson"))
-@click.option("--student", default="", help="Take the lessons as homework, using the seed for this name or ID.")
+@click.option("--student", default="", help="Do the lessons as homework, with a seed derived from this name or ID.")
 @click.option("--code", default="", help="The homework code, if you don't have a link.")
 @seed_option
 @saves_option

@@ -151,7 +151,7 @@ def describe_followed(start: Simulation, holders: Holders) -> str:
     payer = holders.describe(view.sender)
     sent = f"sent at {format_clock_seconds(record.submitted_us)}"
     if not recipients:
-        return f"The futures follow the transaction that {payer} {sent}."
+        return f"The result is for the transaction that {payer} {sent}."
     payees = join_names([*map(holders.describe, recipients)])
     threat = ", which the attacker is trying to take back" if find_thief(start) else ""
-    return f"The futures follow the payment of {amount} from {payer} to {payees}, {sent}{threat}."
+    return f"The result is for the payment of {amount} from {payer} to {payees}, {sent}{threat}."

@@ -110,7 +110,9 @@ def _describe(bids: Bids, ledger: LedgerParameters) -> str:
         if position >= bids.ready:
             return f"{whose.capitalize()} is held up and can't go into the next block. {why}"
         prospect = "It will fit in the next block." if position < bids.taken else "It has to wait."
-        return f"With a tip of {write_tip(position)}, {whose} ranks {position + 1} of {len(bids.ranked)}. {prospect}"
+        return (
+            f"With a tip of {write_tip(position)}, {whose} is number {position + 1} of {len(bids.ranked)}. {prospect}"
+        )
     if not bids.taken:
         return f"None of these can go into the next block. Press {name_key('thing.why')} to see why."
     if bids.taken == bids.ready:

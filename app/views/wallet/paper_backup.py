@@ -35,7 +35,7 @@ def build_paper(
     if has_passphrase is None:
         lines.append("passphrase (extra word), if you have one:  " + _BLANK)
     elif has_passphrase:
-        lines.append("passphrase: required; without it, these words open a different wallet")
+        lines.append("passphrase: there is one; without it, these words open a different wallet")
     else:
         lines.append("passphrase: none")
     lines += [rule, "accounts (not secret)"]

@@ -43,7 +43,7 @@ def test_advice_refers_only_to_existing_rules() -> None:
         ),
         (InvalidTransaction("ledger/memo", "the memo has 300 bytes"), "the memo has 300 bytes"),
         (StorageError("is cut off", "some/where/wallet.json"), "is cut off"),
-        (WrongChecksum("english"), "one word is wrong, or two are swapped"),
+        (WrongChecksum("english"), "One word is wrong, or two are swapped."),
     ],
 )
 def test_explains_a_mistake_in_one_sentence(error: ChainroomError, text: str) -> None:

@@ -88,7 +88,7 @@ async def test_the_menu_finds_it_but_makes_no_account_in_the_past(tmp_path: Path
     ("command", "words"),
     [
         (c.StopNode(1), "33 % of the running hash rate and averages a block every 40.0 s."),
-        (c.CutNode(0), "40.0 s per block"),
+        (c.CutNode(0), "a block every 40.0 s"),
         (c.StopNode(0), "is switched off"),
         (c.SetHashRate(0, 0), "has no hash rate"),
         (c.SetHashRate(0, 1000), "under 1 %"),

@@ -252,7 +252,7 @@ class LabView(Panels, View):
             until_us = read_span(self.query_one(Input).value)
             scenario = session.simulation.scenario
             if not isinstance(scenario, Scenario):
-                sentence = "This works only in a run that was created from a scenario."
+                sentence = "This only works in a run that was started from a scenario."
                 raise InvalidScenario("run", "this one", "a run created from a scenario", sentence=sentence)
             if not self._chosen:
                 sentence = "Press enter to select at least one protocol."

@@ -102,7 +102,7 @@ class Assembler:
         if push := _PUSH.fullmatch(word):
             item = bytes.fromhex(push[2])
             if push[1] and int(push[1]) != len(item):
-                sentence = f"The data after OP_PUSHBYTES_{push[1]} must have a length of {push[1]}, not {len(item)}."
+                sentence = f"The data after OP_PUSHBYTES_{push[1]} must be {push[1]} bytes long, not {len(item)}."
                 allowed = f"{push[1]} bytes after this opcode, not {len(item)}"
                 raise InvalidInput("word", word, allowed, sentence=sentence)
             return serialize([item])

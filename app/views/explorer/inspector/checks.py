@@ -35,7 +35,7 @@ def skip_check(name: str, text: str) -> DataCheck:
 
 def build_outdated(name: str, rule: str, problem: str) -> DataCheck:
     """Return a check that fails only by a later rule."""
-    return DataCheck(name, CheckOutcome.FAILED, f"Valid before {rule}, but not today: {problem}.", rule)
+    return DataCheck(name, CheckOutcome.FAILED, f"Valid until {rule}, but not today: {problem}.", rule)
 
 
 def try_check(name: str, verify: Callable[[], object], good: str) -> DataCheck:

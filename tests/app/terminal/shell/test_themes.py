@@ -94,7 +94,7 @@ def test_a_theme_needs_only_name_and_three_colours() -> None:
         (GOOD + "variables = 3", "a table"),
         (GOOD + '[variables]\nland = "x; } Screen { display: none"', "land"),
         (GOOD + '[variables]\nborder = "x; } Screen { display: none"', "border"),
-        (GOOD + '[variables]\n"a b" = "red"', "variables.a b: a name has"),
+        (GOOD + '[variables]\n"a b" = "red"', "variables.a b: a name must"),
     ],
 )
 def test_an_invalid_theme_is_reported_with_key_value_and_allowed_values(text: str, message: str) -> None:

@@ -264,7 +264,7 @@ def test_search_finds_only_what_existed(story: Any, holders: Holders) -> None:
     [
         ("99", "There is no block #99 at"),
         ("n77", "the nodes are n00 to n05"),
-        ("zebra", "matches “zebra”. You can search for a height"),
+        ("zebra", "Nothing matches “zebra” at"),
         ("cr1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq", "This address has a typo"),
         ("ffffffffffff", "No block or transaction whose hash begins or ends with ffffffffffff"),
     ],

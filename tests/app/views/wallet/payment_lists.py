@@ -127,8 +127,8 @@ LISTS: dict[str, Paid | Refused] = {
     "Name,Amount,Fee,Total\nOmar,5,0.5,5.5": Paid(["Omar 5"], ["Line 1: the amounts come from “Amount”"]),
     "Name,Amount,,Total\nOmar,5,,12\nInes,7,,": Paid(["Omar 5", "Ines 7"], ["Line 1: the amounts come from “Amount”"]),
     "Name,Amount,Tax,Total\nOmar,5,0.5,5.5": Paid(["Omar 5"], ["Line 1: the amounts come from “Amount”"]),
-    "Name,Amount,Account\nOmar,2,Savings": Paid(["Omar 2"], ["Line 1: the recipients are from “Name”"]),
-    "To,Contact,Amount\nOmar,Ines,2": Paid(["Omar 2"], ["Line 1: the recipients are from “To”"]),
+    "Name,Amount,Account\nOmar,2,Savings": Paid(["Omar 2"], ["Line 1: the recipients come from “Name”"]),
+    "To,Contact,Amount\nOmar,Ines,2": Paid(["Omar 2"], ["Line 1: the recipients come from “To”"]),
     "Name;Amount;Total\nOmar;2 pizzas;10": Paid(["Omar 10"], ["Line 1: the amounts come from “Total”"]),
     # Refused
     "Name;Amount;Total\nOmar;1.2E+03;1205": Refused(2, "not '1.2E+03'"),
