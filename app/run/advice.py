@@ -31,7 +31,7 @@ ADVICE: Final[Mapping[str, str]] = MappingProxyType(
         "faucet/busy": "wait until some of its payments are in blocks",
         "access/send": f"press {name_keys('go.access', 'access.own')}, to allow your accounts to send. This takes "
         "effect within the next few blocks. Then try again",
-        "ledger/balance": "send less (max allows for the fee), or press "
+        "ledger/balance": "send less (type max to leave just the fee), or press "
         f"{name_keys('go.wallet', 'wallet.faucet')}, for coins from the faucet (in a field, press esc first)",
         "ledger/locked": "wait until the account unlocks",
         "ledger/nonce": "send it again, and the wallet will use the next nonce",

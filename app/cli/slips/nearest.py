@@ -16,7 +16,7 @@ OTHER_WORDS: Final = {
     "delete": "rm del remove",
     "list": "ls",
     "create": "new init",
-    "play": "open tour demo tutorial",
+    "play": "open start tour demo tutorial",
     "start": "begin open play",
     "run": "simulate sim",
     "send": "pay transfer",

@@ -32,7 +32,9 @@ def _explain(error: click.UsageError, context: click.Context, line: TypedLine) -
         case click.BadOptionUsage() if option := _find_option(context, error.option_name):
             return _explain_count(option, context, line, "needs a value")
         case click.MissingParameter(param=click.Parameter() as parameter):
-            return f"{name_parameter(parameter)} is missing. Example: {_write_example(context)}"
+            advice = get_kind(context.command, parameter).advice
+            lead = f"{name_parameter(parameter)} is missing. {advice}".rstrip()
+            return f"{lead} Example: {_write_example(context)}"
         case click.BadParameter(param=click.Parameter() as parameter):
             return _explain_value(error, parameter, line)
     if line.rest and isinstance(line.context.command, click.Group):

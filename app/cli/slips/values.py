@@ -33,6 +33,8 @@ class Kind(NamedTuple):
 
     example: str
     correct: Correct = lambda _: []
+    advice: str = ""
+    """What to give if the value is missing, where the example doesn't make that clear."""
 
 
 # Names -----------------------------------------------------------------------------------------------------------
@@ -270,7 +272,7 @@ def find_usual_setting(text: str) -> str:
 # Kinds -----------------------------------------------------------------------------------------------------------
 
 _SOURCE: Final = Kind("classroom", _stored("scenario save"))
-_SAVE: Final = Kind("a-fork", _stored("save"))
+_SAVE: Final = Kind("a-fork", _stored("save"), "Give the name of a saved run, as shown by 'chainroom saves list'.")
 _SCENARIO: Final = Kind("classroom", _stored("scenario"))
 _LESSON: Final = Kind("forks", _correct_lesson)
 _PROTOCOL: Final = Kind("raft", _one_of(list_protocols))

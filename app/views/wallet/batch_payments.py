@@ -351,7 +351,7 @@ def _read_row(
 ) -> Transfer:
     recipient, amount, memo = layout.pick(row)
     if len(row.cells) < 2 or not (_AMOUNT_START.match(amount) or _resolve(recipient, find_address)):
-        sentence = "A payment needs a recipient and an amount."
+        sentence = "A payment needs a recipient and an amount, in separate columns."
         raise InvalidInput(
             "payment", "", "a recipient and an amount are needed", sentence=sentence
         )  # it may be a password

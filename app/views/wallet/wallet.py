@@ -256,7 +256,8 @@ class Wallets:
         names = {fold_name(name): name for name, _ in known}
         begun = [name for name in names if name.startswith(fold_name(text))]
         near = [names[name] for name in begun[:5] or get_close_matches(fold_name(text), names)]
-        hint = f"Did you mean {', '.join(near)}?" if near else "Enter an address, or add the name to the address book."
+        advice = "Check the spelling, enter an address, or add the name to the address book."
+        hint = f"Did you mean {', '.join(near)}?" if near else advice
         raise ChainroomError(f"There is no recipient with this name. {hint}")
 
     def take_account(self, phrase: Secret[str] | None = None) -> WalletAccount:

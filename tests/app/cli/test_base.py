@@ -113,7 +113,7 @@ def test_prints_the_package_version() -> None:
             "There is no such command. Choose create",
         ),  # perhaps a password
         (["saves", "list", "--colour"], "see 'chainroom saves list --help'"),
-        (["saves", "show"], "SAVE is missing. Example: chainroom saves show a-fork (see"),
+        (["saves", "show"], "as shown by 'chainroom saves list'. Example: chainroom saves show a-fork (see"),
         (["run", "quiet", "--seed", "-1"], "--seed"),
         (["run", "quiet", "--seed", str(2**63)], "--seed"),
         (["run", "quiet", "--seed", "seven"], "--seed"),

@@ -175,6 +175,7 @@ def test_every_argument_has_an_example() -> None:
         ("run quiet 10m", "Try --until 10m", 2),
         ("run quiet --time 10m", "There is no option --time. Did you mean --until?", 2),
         ("wallet send Omar -5 --run a-fork", "doesn't accept negative numbers", 2),
+        ("start", "There is no command 'start'. Did you mean 'play'?", 2),
         ("run quiet -seed 3", "There is no option -seed. Did you mean --seed?", 2),
         ("-help", "There is no option -help. Did you mean --help?", 2),
         ("run quiet \N{EM DASH}until 1m", "two hyphens", 2),

@@ -389,7 +389,7 @@ def test_contacts_are_paid_by_name(
         ("PK\3\4", "is not plain text"),
         (
             "my secret password",
-            "line 1: A payment needs a recipient and an amount. Write lines such as: Omar, 2.5, lunch",
+            "line 1: A payment needs a recipient and an amount, in separate columns. Write lines such as: Omar, 2.5",
         ),
     ):
         payments.write_text(line)

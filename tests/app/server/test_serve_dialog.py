@@ -171,4 +171,4 @@ async def test_the_serving_terminal_takes_no_students_step_for_its_own(tmp_path,
     replaying = ChainroomApp(document=program.saves.read("period-one"))
     async with replaying.run_test(size=(80, 24)):
         await wait_until(lambda: "This run belongs to" in get_text(replaying), lambda: get_text(replaying))
-        assert "You lead" not in get_text(replaying)
+        assert "Lead it from" not in get_text(replaying)

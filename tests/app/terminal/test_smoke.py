@@ -60,7 +60,7 @@ def test_starts_resizes_and_restores_the_terminal(open_terminal: Open) -> None:
     assert b"\x1b[?1049l" in terminal.raw, "the first screen did not come back"
     assert terminal.raw.rstrip().rfind(b"\x1b[?25h") > terminal.raw.rfind(b"\x1b[?25l"), "the cursor stayed hidden"
     assert b"Traceback" not in terminal.raw
-    assert b"this is a bug" not in terminal.raw
+    assert b"because of a bug" not in terminal.raw
 
 
 def test_an_unknown_scenario_is_reported_in_one_line(open_terminal: Open) -> None:
@@ -143,7 +143,7 @@ runpy.run_module("app", run_name="__main__")
     terminal.wait_for("miners at work")
     terminal.press("!")
     assert terminal.leave() == 1
-    assert b"this is a bug" in terminal.raw
+    assert b"because of a bug" in terminal.raw
     assert b"Traceback" not in terminal.raw
 
 
