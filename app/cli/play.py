@@ -29,6 +29,8 @@ def watch() -> None:
     """Mirror another chainroom that is running on this machine, with captions for an audience.
 
     Start it on the projector's terminal. The other program then shows your notes and what comes next.
+
+    It follows the clock and the seven main screens. Other pages, such as Consensus, appear only with a caption.
     """
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise click.ClickException("This command needs a terminal.")

@@ -136,6 +136,8 @@ class Audience(ChainroomApp):
         try:
             if self._has_ended():
                 self.session = session = self._build_session()
+                if self.is_for_projector:
+                    self.home.begin()
             for line in self._read_lines():
                 self._follow(session, line)
         except (OSError, MissingFile):

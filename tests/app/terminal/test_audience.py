@@ -104,3 +104,14 @@ async def test_follows_the_slides_of_a_recording_that_is_already_computed(still_
         await wait_until(lambda: app.session.bookmarks.slide is None and app.session.is_live)
         app.session.tick(0.25)
         assert app.session.now_us == run.now_us, "it never runs ahead of the other program"
+
+
+async def test_shows_the_story_of_a_run_that_is_opened_later_and_denies_no_wallet(still_app, tmp_path) -> None:
+    journal = Journal(tmp_path / "saves")
+    journal.write(journal.build_line(Session(build(read_shipped_scenario("quiet"), 5)), "wallet"))
+    app = Audience(tmp_path / "saves")
+    async with app.run_test(size=(80, 24)):
+        await wait_until(lambda: "A throwaway account appears only" in get_text(app), lambda: get_text(app))
+        await wait_until(lambda: app.get_view("contracts"))
+        journal.write(journal.build_line(Session(build(read_shipped_scenario("escrow"), 5)), "contracts"))
+        await wait_until(lambda: "▸Story" in get_text(app), lambda: get_text(app))

@@ -60,8 +60,11 @@ def build_card(
     ]
 
 
-def build_invitation(wallets: Wallets) -> list[Line]:
-    """Return what the view says while there is no account."""
+def build_invitation(wallets: Wallets, *, is_mirror: bool) -> list[Line]:
+    """Return what the view says while there is no account. A mirror of another program can't see its throwaway one."""
+    if is_mirror and not wallets.problem:
+        reason = "A throwaway account appears only in the terminal that created it."
+        return [[("There is no saved wallet to show.", "strong")], [], [(reason, "text")]]
     problem = wallets.problem
     first = "No wallet is open. Switch to one in the menu (e)." if wallets.others else "You don't have a wallet yet."
     rest = [

@@ -68,7 +68,7 @@ from app.views.wallet.payment_history import (
 )
 from chain.ledger.actions import Transfer
 
-OF_AUTHOR: Final = "This account belongs to the recording's author. You can only view it."
+OF_AUTHOR: Final = "This account belongs to the caption's author. You can only view it."
 FORM_ROWS: Final = 7
 """With its heading."""
 FRAME_CELLS: Final = 4
@@ -242,7 +242,8 @@ class WalletView(Panels, View):
             }
         )
         if account is None:
-            self.query_one("#wallet-invitation", Lines).show(build_invitation(wallets))
+            is_mirror = self.app.is_following and session.send is None  # a class's terminals have their own wallets
+            self.query_one("#wallet-invitation", Lines).show(build_invitation(wallets, is_mirror=is_mirror))
             return
         views = [payments.compute_account(account.address) for account in accounts]
         self.view = view = views[accounts.index(account)]

@@ -30,7 +30,7 @@ TONES: Final[dict[str, Tone]] = {
 SENTENCES: Final = {
     "Transfer": "{receiver} got {amount} votes from {sender}. They count only for new proposals.",
     "Proposed": "{proposer} proposes: “{text}”.",
-    "Voted": "{voter} voted {way} “{text}”: {yes} to {no}.",
+    "Voted": "{voter} voted {way} “{text}”: now {yes} for, {no} against.",
     "Executed": "“{text}” was executed: {yes} votes to {no}.",
     "Cancelled": "“{text}” was withdrawn.",
 }
