@@ -21,6 +21,7 @@ from chain.consensus.tendermint_rules import TendermintRules
 from chain.consensus.validators import Holdings
 from chain.simulation import commands as c
 from chain.simulation.facts import is_ancestor, is_never_final
+from chain.simulation.fault_base import find_faults
 from chain.simulation.idling import Idling
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.safety import has_fixed_depth
@@ -94,14 +95,25 @@ def compute_sync_delay_us(world: World) -> int:
     return max(MIN_DELAY_US, SYNC_INTERVALS * world.consensus.rules.interval_us)
 
 
+def list_colluders(world: World, at_us: int) -> set[int]:
+    """Return the validators that vote on both sides of a split."""
+    faults = find_faults(world, at_us)
+    return {node for fault in faults if isinstance(fault.command, c.Collude) for node in fault.nodes}
+
+
 def sum_synced_power(world: World, power: Holdings, block: BlockRecord, at_us: int) -> int:
-    """Return the power of the running nodes that have a block, or have only just started and are catching up."""
+    """Return the power of the running nodes that have a block, or have only just started and are catching up.
+
+    Colluders always count, since their keys sign on both sides.
+    """
+    colluders = list_colluders(world, at_us)
     links = world.network.links
     before_us = at_us - compute_sync_delay_us(world)
     return sum(
         amount
         for node, amount in zip(power.nodes, power.amounts, strict=True)
-        if links.is_online(node, at_us) and (block.known_us[node] <= at_us or not links.is_online(node, before_us))
+        if links.is_online(node, at_us)
+        and (block.known_us[node] <= at_us or node in colluders or not links.is_online(node, before_us))
     )
 
 

@@ -56,6 +56,8 @@ def find_maker(world: World, block: BlockRecord) -> int:
     proposers = world.setup.proposers
     proposer = block.block.header.proposer
     is_signed = not isinstance(world.consensus.rules, HashingRules)
+    if proposers[block.origin] == proposer:  # the usual case, which needs no search
+        return block.origin
     return proposers.index(proposer) if is_signed and proposer in proposers else block.origin
 
 

@@ -17,9 +17,7 @@ from app.run.reasons import Halted, Partitioned, TooFewValidators, Turnout
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent, HashingRules
 from chain.network.topology import IntArray
-from chain.simulation.commands import Collude
-from chain.simulation.fault_base import find_faults
-from chain.simulation.halts import HALTED_INTERVALS, is_on_demand
+from chain.simulation.halts import HALTED_INTERVALS, is_on_demand, list_colluders
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -43,12 +41,6 @@ def get_groups(world: World, at_us: TimeUs) -> IntArray:
     if not latest or latest[0][0] is not links.open_since or latest[0][1] != moment:
         latest[:] = [(links.open_since, moment, links.compute_groups(at_us))]
     return latest[0][2]
-
-
-def list_colluders(world: World, at_us: TimeUs) -> set[int]:
-    """Return the validators that vote on both sides of a split."""
-    faults = find_faults(world, at_us)
-    return {node for fault in faults if isinstance(fault.command, Collude) for node in fault.nodes}
 
 
 class Liveness:

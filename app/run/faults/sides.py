@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Final, Literal, NamedTuple
 
 from app.run.blocks.heads import get_canonical, get_node_head
-from app.run.faults.liveness import Liveness, get_groups, get_interval_us, list_colluders
+from app.run.faults.liveness import Liveness, get_groups, get_interval_us
 from app.run.reasons import Turnout
 from chain.access import Right
 from chain.consensus.base import Finality
@@ -21,7 +21,7 @@ from chain.consensus.snowman import SnowmanRules
 from chain.network.topology import IntArray
 from chain.simulation import commands as c
 from chain.simulation.faults import foresee_groups
-from chain.simulation.halts import HALTED_INTERVALS
+from chain.simulation.halts import HALTED_INTERVALS, list_colluders
 from chain.simulation.world import World
 from chain.units import TimeUs
 

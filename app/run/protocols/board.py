@@ -15,6 +15,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, name_node, shorten_hash
 from app.base.glyphs import get_bar
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Tone
+from app.run.blocks.credits import find_maker
 from app.run.faults.side_words import describe_side, format_present, name_course, name_side
 from app.run.faults.sides import GOING, Side, list_sides
 from chain.consensus.base import Topic
@@ -97,8 +98,8 @@ class Board:
         latest = islice(world.tree.iter_branch(self.head), WINDOW_BLOCKS)
         self.branch = [record for record in latest if record.parent is not None][::-1]
         """Latest blocks of the head's branch, oldest first, without genesis."""
-        self.made = Counter(int(record.origin) for record in self.branch)
-        """Number of these blocks by publishing node."""
+        self.made = Counter(int(find_maker(world, record)) for record in self.branch)
+        """Number of these blocks by the node whose key made them."""
         self.made_title = f"blocks of {len(self.branch)}"
         """Title of the column with these counts."""
         self.is_now = at_us >= world.now_us

@@ -11,6 +11,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, format_stake, name_node, plural, read_amount
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
+from app.run.blocks.credits import find_maker
 from app.run.protocols.board import Board, Member, Votes, format_left, format_share
 from app.run.protocols.presentation import ClockRule, NodeChange, Presentation, ProtocolEvent, Wording
 from chain.consensus.block_tree import BlockRecord
@@ -114,7 +115,7 @@ def _find_confirmers(board: Board) -> Votes:
     later = [record for record in board.branch if record.height >= height]
     if is_eos:
         later = [record for record in later if record.height - _count_confirmed(record) <= height]
-    return Votes(f"Who has confirmed block {height}", {record.origin for record in later})
+    return Votes(f"Who has confirmed block {height}", {find_maker(board.world, record) for record in later})
 
 
 def _count_confirmed(record: BlockRecord) -> int:
@@ -198,7 +199,7 @@ def _draw_rounds(board: Board) -> None:
 
 
 def _build_turn(board: Board, slots: range, blocks: list[BlockRecord], now: int) -> GridCell:
-    node = int(blocks[0].origin) if blocks else _get_turn(board, slots[0])
+    node = find_maker(board.world, blocks[0]) if blocks else _get_turn(board, slots[0])
     name = name_node(board.world, node)
     due = sum(slot < now for slot in slots)
     entity = Entity("block", blocks[-1].hash) if blocks else Entity("node", node)

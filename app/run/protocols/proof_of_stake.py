@@ -12,6 +12,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, format_stake, name_node, plural
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
+from app.run.blocks.credits import find_maker
 from app.run.protocols.board import Board, Member, Votes, describe_block, format_left, format_share
 from app.run.protocols.presentation import ClockRule, EventKind, Presentation, ProtocolEvent, Wording
 from chain.consensus.beacon_chain import NOBODY, BeaconState, get_proposer
@@ -199,7 +200,7 @@ def _add_slot(board: Board, at: _Epoch) -> None:
     length = ("slot length", format_span(rules.interval_us))
     board.add("slot", value, length, due, tone="strong", note=format_left(left_us, rules.interval_us))
     made = at.blocks[at.slot]
-    node = int(made[0].origin) if made else at.get_proposer(at.slot)
+    node = find_maker(board.world, made[0]) if made else at.get_proposer(at.slot)
     said = f"{at.board.list_nodes([node])} {f'■ #{made[0].height}' if made else '◌ nothing yet'}"
     board.add("proposer", said, entity=Entity("node", node) if node != NOBODY else None)
     stop = min(at.first + at.slots, at.slot + 1 + NEXT_PROPOSERS)
@@ -300,9 +301,10 @@ def _build_proposal(at: _Epoch, slot: int) -> GridCell:
     made = at.blocks[slot]
     if made:
         first = made[0]
-        makers = Counter(int(record.origin) for record in made)
+        makers = Counter(find_maker(at.board.world, record) for record in made)
         names = {node: at.board.list_nodes([node]) for node in makers}
-        name = names[int(first.origin)]
+        first_maker = next(iter(makers))
+        name = names[first_maker]
         entity = Entity("block", first.hash)
         for node, count in makers.items():
             if count > 1:
@@ -310,7 +312,7 @@ def _build_proposal(at: _Epoch, slot: int) -> GridCell:
                 return GridCell(f"{names[node]}!", "attack", text, entity)
         text = f"{name} proposed #{first.height} in slot {slot}."
         if len(makers) > 1:  # branches of other epochs draw other proposers
-            others = at.board.list_nodes(node for node in makers if node != first.origin)
+            others = at.board.list_nodes(node for node in makers if node != first_maker)
             return GridCell(f"{name}◆", "warning", f"{text} On another branch, this slot belonged to {others}.", entity)
         return GridCell(f"{name}■", "good", text, entity)
     node = at.get_proposer(slot)

@@ -25,7 +25,7 @@ from app.base.formatting import (
 )
 from app.base.models import Cell, Column, Explanation, NamedValue, Table
 from app.run.address_holders import Holders
-from app.run.blocks.credits import read_block_reward
+from app.run.blocks.credits import find_maker, read_block_reward
 from app.run.blocks.earnings import describe_earning, find_earning, find_reward_status
 from app.run.blocks.heads import get_canonical, get_finalized, name_block
 from app.run.blocks.index import get_block, get_index
@@ -369,7 +369,10 @@ def _build_origin_fields(world: World, holders: Holders, record: BlockRecord) ->
     parent = record.parent
     node = name_maker(world, record)
     gap = format_span(header.time_us - parent.block.header.time_us)
-    city = world.network.places[record.origin].city
+    maker = find_maker(world, record)
+    note = world.network.places[record.origin].city
+    if maker != record.origin:
+        note = f"with {name_node(world, maker)}'s key"
     rule, text = get_presentation(world).explained["proposer"]
     numbers = (
         ("proposed by", node),
@@ -391,7 +394,7 @@ def _build_origin_fields(world: World, holders: Holders, record: BlockRecord) ->
             entity=Entity("block", parent.hash),
         ),
         NamedValue("time", "time", format_clock(header.time_us), note=f"{gap} after parent"),
-        NamedValue("node", f"{get_making(world)} by", node, "accent", note=city, entity=origin, why=why),
+        NamedValue("node", f"{get_making(world)} by", node, "accent", note=note, entity=origin, why=why),
         NamedValue("proposer", "reward to", holders.describe(header.proposer), "accent", entity=proposer, why=why),
     ]
 
