@@ -54,7 +54,7 @@ async def test_an_older_save_leads_to_the_later_network_unless_the_teacher_goes_
     await home.stop()
     async with play(tmp_path, (80, 24), ("network",), document=home.saves.read("Monday")) as player:
         await player.press(*in_menu("Let others join"))
-        await player.see("Join at", "A newer version of this class's network", "Go back  b")
+        await player.see("Join at", "has a newer network", "Go back  b")
         assert is_in_later_network(player)
         await player.press("b" if goes_back else "enter")
         await player.until(lambda: is_in_later_network(player) != goes_back)
