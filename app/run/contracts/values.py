@@ -19,6 +19,7 @@ from chain.errors import InvalidAddress, InvalidInput
 from chain.ledger.parameters import LedgerParameters
 from chain.units import Address, format_amount
 from chain.wallet.address import ADDRESS_BYTES, decode_address, encode_address
+from chain.wording import join_choices
 
 MAX_TEXT: Final = 20_000
 """Maximum input length, in characters."""
@@ -89,7 +90,7 @@ def _parse_member(kind: Elementary, text: str) -> int:
     for number, member in enumerate(kind.members):
         if text in (member, f"{kind.name}.{member}", str(number)):
             return number
-    raise _refuse(kind, text, f"one of {', '.join(kind.members)}")
+    raise _refuse(kind, text, f"one of {', '.join(kind.members)}", f"Enter {join_choices(kind.members)}.")
 
 
 def split_items(kind: AbiType, text: str, opening: str) -> list[str]:

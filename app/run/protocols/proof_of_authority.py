@@ -54,7 +54,7 @@ def list_changes(world: World, node: int) -> Iterator[NodeChange]:
     stop = [c.WithdrawProposal(signer, node) for signer in signers]
     yield NodeChange("Vote in", f"From now on, every signer votes to make {name} a signer.", add)
     yield NodeChange("Vote out", f"From now on, every signer votes to drop {name} as a signer.", drop)
-    yield NodeChange("Withdraw votes", f"The signers stop voting on {name}. Votes already cast still count.", stop)
+    yield NodeChange("Withdraw votes", f"The signers stop voting on {name}; votes already cast remain.", stop)
 
 
 def draw_clique(board: Board) -> None:

@@ -106,7 +106,7 @@ async def test_follows_a_past_transaction_through_a_reorg(start_still: Start, st
         assert story.transaction.hex() in app.get_text()
         for moment, texts in (
             ("asked", ("The network is split", "3 of 6 nodes")),
-            ("rival", ("competes", "2′ ─", "◂ 3 nodes n03 n04 n05", "◂ 3 nodes n00 n01 n02")),
+            ("rival", ("competing", "2′ ─", "◂ 3 nodes n03 n04 n05", "◂ 3 nodes n00 n01 n02")),
             ("healed", ("Undone by a reorg", "It was in block #2′ by n04", "stale", "✕ undone")),
             ("included", ("1 of 6 confirmations", "stale")),
         ):

@@ -155,7 +155,7 @@ async def test_the_form_reports_invalid_arguments(start_still):
         form.query_one("#form-ask", Button).press()
         await pilot.pause()
         answer = str(form.query_one("#form-answer").content)
-        assert "name you know" in answer
+        assert "Enter a known name" in answer
         assert "[/x] nobody" in answer
 
 
