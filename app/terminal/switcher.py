@@ -94,7 +94,7 @@ class Switcher:
         if not await self._begin_future(at_us, build, lambda: session.cursor_us == at_us):
             return
         app.show_notice(
-            f"You have branched into a new future. {self._describe_way_back()}", lasts_s=BRANCH_NOTICE_S, is_answer=True
+            f"You are now in a new future. {self._describe_way_back()}", lasts_s=BRANCH_NOTICE_S, is_answer=True
         )
 
     def _describe_way_back(self) -> str:

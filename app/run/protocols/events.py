@@ -95,7 +95,7 @@ class EventLog:
             if undone.is_kept and find_final_conflict(world, record.published_us, range(world.node_count)) is None:
                 return  # the heaviest branch is final for nobody: a pile of proposals, or a side without the quorum
             self._undone.add((undone.first, undone.is_kept))
-            text = describe_undone(world, undone) + (", but not for others" if undone.is_kept else ", then undone")
+            text = describe_undone(world, undone) + (", not for others" if undone.is_kept else ", then undone")
             block = undone.final.hash
             why = get_promise(world).keeps
             time_us = record.published_us

@@ -81,7 +81,10 @@ class ProtocolEvent(NamedTuple):
     """The participant concerned; -1 for the whole network."""
     kind: EventKind
     text: str
-    """What follows the participant's name, such as ``was voted out``; without one, the whole sentence."""
+    """What follows the participant's name, such as ``was voted out``; without one, the whole sentence.
+
+    Lessons' goals look for parts of it, so grading depends on its wording.
+    """
 
 
 class NodeChange(NamedTuple):

@@ -47,12 +47,12 @@ STANDINGS: Final[dict[str, tuple[str, Tone]]] = {
 }
 """Validator statuses: label and tone."""
 EVENTS: Final[dict[str, tuple[EventKind, str]]] = {
-    "slashed": ("slashed", "was slashed for contradicting itself: it must leave and will lose about {} coins"),
-    "active": ("joined", "is now a validator"),
+    "slashed": ("slashed", "was slashed: it contradicted itself, must leave, and will lose about {} coins"),
+    "active": ("joined", "is a validator now"),
     "leaving": ("leaving", "is in the exit queue"),
     "left": ("left", "has left"),
-    "entering": ("queued", "is queued to be a validator"),
-    "queued": ("queued", "is queued to be a validator"),
+    "entering": ("queued", "waits to become a validator"),
+    "queued": ("queued", "waits to become a validator"),
 }
 """The event when a validator reaches a status."""
 

@@ -211,7 +211,7 @@ PRESENTATION: Final = Presentation(
     describe_weight=lambda record: ("term, index", f"{record.state.term}, {record.state.index}"),
     describe_cost=_describe_majority,
     find_events=lambda _world, parent, record: (
-        [ProtocolEvent(int(record.origin), "leader", f"is the leader in term {record.state.term}")]
+        [ProtocolEvent(int(record.origin), "leader", f"leads, in term {record.state.term}")]
         if parent.state.term != record.state.term
         else []
     ),

@@ -34,13 +34,13 @@ def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Itera
     for index, (old, new) in enumerate(zip(parent.state.powers, record.state.powers, strict=True)):
         node = validators[index].node
         if index in record.state.convicted and old:
-            yield ProtocolEvent(node, "slashed", "lost its seat for contradicting itself")
+            yield ProtocolEvent(node, "slashed", "lost its seat: it contradicted itself")
         elif old and not new:
             yield ProtocolEvent(node, "left", "has left")
         elif new and not old:
-            yield ProtocolEvent(node, "joined", "became a validator")
+            yield ProtocolEvent(node, "joined", "joined the validators")
         elif old != new:
-            yield ProtocolEvent(node, "power", f"now has voting power {new}")
+            yield ProtocolEvent(node, "power", f"now has a power of {new}")
 
 
 class _Height:

@@ -53,7 +53,7 @@ async def test_branching_and_returning_to_the_earlier_future(home):
         while original.cursor_us >= paid_us:
             await player.press("{")
         await player.press("B")
-        await player.see("You have branched into a new future")
+        await player.see("You are now in a new future")
         branch = player.session
         assert count_signed(branch) == 0
 

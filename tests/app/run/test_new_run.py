@@ -140,9 +140,9 @@ async def test_warns_of_runs_that_need_much_memory(start_still: Any) -> None:
         await app.wait_until(lambda: app.screen.query("#consensus-timeout_propose"))
         await pilot.pause()
         get_control(app, "network.nodes").value = "3000"
-        await app.wait_until(lambda: "memory. Reduce" in app.get_text())
+        await app.wait_until(lambda: "Reduce network.nodes" in app.get_text())
         get_control(app, "network.nodes").value = "30"
-        await app.wait_until(lambda: "memory. Reduce" not in app.get_text())
+        await app.wait_until(lambda: "Reduce network.nodes" not in app.get_text())
 
 
 async def test_cancelling_changes_nothing_and_the_run_list_offers_the_dialog_too(start_still: Any) -> None:

@@ -95,7 +95,7 @@ async def test_an_approval_is_explained_listed_and_revoked(home: Path) -> None:
         assert "to take any amount of your MINE." in text
 
         await player.press("ctrl+p", *"approval")
-        await player.see("who may take your tokens")
+        await player.see("who can spend your tokens")
         await player.press("escape")
         await player.home_again()
         await player.wallet.run_action(APPROVALS)

@@ -210,7 +210,7 @@ def test_a_stopped_leader_is_replaced() -> None:
     simulation.run_until(TimeUs(120 * SECOND))
     after = get_log(simulation.world).events[-1]
     assert after.node != leader
-    assert "is the leader in term" in after.text
+    assert "leads, in term" in after.text
 
 
 def test_a_past_leader_is_inferred_from_its_blocks() -> None:

@@ -28,7 +28,7 @@ async def test_what_remains_is_named(start_still):
     events = tuple(EventParameters(Span(SECOND), command) for command in commands)
     async with start_still(seconds=5, run=build(replace(read_shipped_scenario("classroom"), event=events))) as (app, _):
         await app.run_command("do.heal")
-        for words in ("n01 is still switched off", "still applies to n02", "attack by n03 remains", "block-size"):
+        for words in ("n01 is still switched off", "still applies to n02", "attack by n03 continues", "block-size"):
             assert words in app.notices[-1]
 
 

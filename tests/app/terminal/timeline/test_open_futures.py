@@ -59,7 +59,7 @@ async def test_branches_while_the_past_plays_and_saving_is_slow(home, monkeypatc
         first.speed = 1
         first.is_playing = True
         await player.press("B")
-        await player.until(lambda: re.search("You have branched into a new future|No branch was created", player.text))
+        await player.until(lambda: re.search("You are now in a new future|No branch was created", player.text))
         assert player.session.parent is first
         assert player.session.tag.branched_us == first.cursor_us
         await player.until(lambda: player.session.now_us > first.cursor_us)

@@ -103,7 +103,7 @@ async def test_shows_signals_and_a_portfolio(start_still: Start, monkeypatch: py
             await pilot.press("v", "v", "v")
             await app.wait_until(lambda: "You don't have an account yet" in app.get_text())
             with monkeypatch.context() as patch:
-                for holder, words in ((account, "shares of pool"), (stranger, "appears on the chain")):
+                for holder, words in ((account, "shares of pool"), (stranger, "appear on")):
                     patch.setattr(
                         "app.terminal.views.analytics.portfolio.need_account", lambda _, holder=holder: holder
                     )

@@ -452,7 +452,7 @@ async def test_scheduled_payments_are_sent_when_due_or_cancelled(home: Path, mon
         await choose(player, "pay_later")
         await player.expect(Dialog)
         await fill(player, "yesterday")
-        await player.see("in 10m, 02:30:00")
+        await player.see("“in 10m”, “02:30:00”")
         player.app.screen.query_one(Input).value = "in 30s"
         await player.pause()  # the list above was closed with enter, too
         for _ in range(2):  # together, as a terminal reports two quick presses
