@@ -11,6 +11,7 @@ from typing import Any
 
 import msgspec
 
+from app.base.commands import name_key
 from app.base.storage.errors import DamagedFile, MissingFile
 from app.run.saves.journal import find_journal
 from app.run.saves.starting import Source
@@ -170,7 +171,8 @@ class Audience(ChainroomApp):
     def open_run(self, source: Source) -> None:
         """Opening another run would end this one."""
         self.show_notice(
-            "This terminal is following another program. Press q to quit before opening your own run.", "warning"
+            f"This terminal is following another program. Press {name_key('app.quit')} to quit before opening a run.",
+            "warning",
         )
 
     async def branch(self) -> None:

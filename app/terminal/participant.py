@@ -193,7 +193,9 @@ class Joined(Audience):
         end = min(len(ours), len(self._theirs))
         if ours[self._compared : end] != self._theirs[self._compared : end]:
             self.show_notice(
-                "This terminal and the server have computed different runs. Press q to quit, then join again.", "error"
+                "This terminal and the server have computed different runs. "
+                f"Press {name_key('app.quit')} to quit, then join again.",
+                "error",
             )
             end = sys.maxsize  # once is enough
         self._compared = max(self._compared, end)

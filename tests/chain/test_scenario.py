@@ -225,7 +225,7 @@ def test_rejects_a_setting_nested_under_a_plain_value() -> None:
         ("seed=-1", "'seed' must be a whole number from 0 to 9223372036854775807, not -1."),
         ("node=[{index=10}]", 'node[0].index: There is no node 10. The nodes are numbered from 0 to 9.'),
         ("node=[{index=-1}]", 'node[0].index must be a whole number of at least 0, not -1.'),
-        ("nodes.hash_rates_per_s=[1,1,1,1,1,1,1,1,1,1,1]", "nodes.hash_rates_per_s can't be 11 rates. It must be"),
+        ("nodes.hash_rates_per_s=[1,1,1,1,1,1,1,1,1,1,1]", "nodes.hash_rates_per_s: The list has 11 rates, but"),
         # choices
         ("network.relay=pull", "network.relay can't be 'pull'. Choose announce or push."),
         ("network.relay=anounce", "network.relay can't be 'anounce'. Did you mean 'announce'?"),

@@ -245,7 +245,7 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
     (request, problem) = form.read()
     if request is None:
         form.enter()
-        raise ChainroomError(problem or "First press s, and enter a recipient and an amount.")
+        raise ChainroomError(problem or f"First press {name_key('do.send')}, and enter a recipient and an amount.")
     if app.wallets.get_signer(account) is None:
         raise ChainroomError("A payment that needs several signatures can't be scheduled.")
     payments = request.payment.get_payments()

@@ -11,6 +11,7 @@ from textual import events
 from textual.message import Message
 from textual.reactive import reactive
 
+from app.base.commands import name_key
 from app.base.glyphs import (
     ATTACK,
     BOOKMARK,
@@ -66,7 +67,7 @@ class TransportBar(CanvasWidget, can_focus=True):
     WHY: Final = Explanation(
         "The timeline",
         numbers=tuple((f"{SIGNS[name]} {name}", meaning) for name, meaning in _MEANINGS.items()),
-        text="The timeline shows the whole run so far. Press [ or ] to jump between marks, or J to list them.",
+        text=f"The timeline shows the whole run so far. Press {name_key('run.next-mark')} to jump to the next mark.",
     )
 
     view: reactive[TransportView] = reactive(TransportView(), repaint=False)

@@ -2,6 +2,7 @@
 
 from typing import Any, Final
 
+from app.base.commands import name_key
 from app.base.formatting import (
     format_clock,
     format_coins,
@@ -76,7 +77,7 @@ def open_copy(world: World, node: int, block: BlockRecord, at_us: TimeUs) -> Sto
     if not index.is_on_branch(block, head):
         name = name_node(world, node)
         title = f"#{block.height} {shorten_hash(block.hash)}"
-        return f"{name} is not following {title}. Press ] to choose another node."
+        return f"{name} is not following {title}. Press {name_key('tamper.next')} to choose another node."
     try:
         return StoredCopy(world, block, index.get_branch(head)[block.height + 1 : head.height + 1])
     except InvalidInput as error:

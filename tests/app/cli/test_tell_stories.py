@@ -26,7 +26,7 @@ PLOTS = {
     "lending-market": ("12m", "supplied", "borrowed", "anyone can liquidate", "the liquidator repaid"),
     "payment-channel": ("18m", "channel is open", "one transaction", "two transactions"),
     "shared-house": ("4m", "1 000 shares", "in rent", "shares to", "collected"),
-    "stable-coin": ("14m", "locked", "minted", "the keeper burnt"),
+    "stable-coin": ("14m", "locked", "minted", "the keeper burned"),
     "supply-chain": ("8m", "harvested", "mixed", "sold batch", "recalled batch"),
     "token-launch": ("21m", "sale is open", "bought", "can claim their tokens"),
     "token-market": ("41m", "five tokens", "has performed best", "has minted more"),

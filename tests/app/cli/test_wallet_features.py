@@ -229,7 +229,7 @@ def test_a_scheduled_payment_waits_until_its_time(
     sent = json.loads(do(*send, "--at", "block 30", "--json", stdin=PASSWORD))
     assert sent["block_height"] > 30
     check_failure(chainroom("wallet", *send, "--at", "00:00:05", stdin=PASSWORD), "in the future")
-    check_failure(chainroom("wallet", *send, "--at", "soon", stdin=PASSWORD), "in 10m, 02:30:00")
+    check_failure(chainroom("wallet", *send, "--at", "soon", stdin=PASSWORD), "“in 10m”, “02:30:00”")
 
 
 def test_two_wallets_sign_a_multisig_payment(
