@@ -67,7 +67,7 @@ def test_prints_a_command_that_opens_the_run_just_before_an_exception(
     result = chainroom("check", "--chaos", 1, "--seed", seed)
     assert result.exit_code == 1
     assert "exception: OverflowError: planted" in result.stdout
-    assert re.findall(r"(?m)^ +[\d.]+ s  (.*)", result.stdout) == ["The command lag was given."]
+    assert re.findall(r"(?m)^ +[\d.]+ s  (.*)", result.stdout) == ["The command lag was issued."]
     text = result.stdout.split()[-1]
     assert chainroom("replay", text).exit_code == 0
     line = read_line(text)

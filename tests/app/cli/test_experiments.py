@@ -153,7 +153,7 @@ def test_missing_values_are_not_plotted_as_zero(chainroom: Chainroom, tmp_path: 
     sweep = ("lab", "sweep", "quiet", "--set", "traffic.rate_per_s=0", "--seeds", "1", "--until", "1m")
     files = ("--csv", tmp_path / "a.csv", "--svg", tmp_path / "a.svg")
     result = chainroom(*sweep, *files, "--plot", "seed,finality_seconds_mean")
-    assert "columns that have values in this sweep" in result.stderr
+    assert "There is nothing to plot" in result.stderr
     assert not (tmp_path / "a.svg").exists()
     assert chainroom(*sweep, *files, "--plot", "seed,blocks").exit_code == 0
 

@@ -14,7 +14,7 @@ PLOTS = {
     "attack-oracle": ("21m", "spot price", "lent all it had", "reverted"),
     "attack-reentrancy": ("16m", "two banks", "again and again", "reverted"),
     "attack-sandwich": ("22m", "wait in the mempool", "before a careless trade", "minimum output"),
-    "auctions": ("8m", "up for sealed bids", "wins “", "revealed bids was", "unrevealed bids are forfeited"),
+    "auctions": ("8m", "up for sealed bidding", "wins “", "revealed bids was", "unrevealed bids are forfeited"),
     "classroom-hybrid": ("2m", "members-only", "can't prove the entries are true", "is anchored"),
     "classroom-private": ("9m", "members-only", "confidential message", "refused", "can now read", "no longer propose"),
     "crowdfunding": ("13m", "pledged", "is funded", "missed its goal"),

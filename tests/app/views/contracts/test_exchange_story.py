@@ -38,7 +38,7 @@ def test_shows_the_opening_before_the_pool_exists(simulation):
     story = story_at(simulation, SECOND)
     assert story.headline.startswith("The founder deploys two tokens")
     assert {field.key.split("-")[0] for field in story.fields} == {"plan", "step"}
-    assert [field.value for field in story.fields[-1:]] == ["calls add_liquidity of router"]
+    assert [field.value for field in story.fields[-1:]] == ["calls add_liquidity on router"]
     assert not story.charts
 
 

@@ -110,7 +110,7 @@ def test_each_vault_has_a_bar_marking_its_minimum_collateral(coin):
 
 def test_a_liquidation_is_described_and_marked(coin):
     moments = range(8 * MINUTE, 28 * MINUTE, 5 * SECOND)
-    story = next(story for story in (story_at(coin, at) for at in moments) if "keeper burnt" in story.headline)
+    story = next(story for story in (story_at(coin, at) for at in moments) if "keeper burned" in story.headline)
     count = int(get_fields(story)["falls"].value.split()[0])
     assert len(story.charts[0].markers[0].points) == count > 0
     assert story.charts[1].series[0].points[-1][1] == pytest.approx(_read_amount(story, "supply"), abs=0.01)
