@@ -228,6 +228,13 @@ class BaseApp(App[None]):
                 rack.remove_children([holder for holder in rack.children if holder.id not in current])
         super()._refresh_notifications()
 
+    async def _shutdown(self) -> None:
+        """Cancel widgets' workers before their children go. Textual does so on ``exit``, but not on a headless stop."""
+        for worker in self.workers:
+            if worker.node is not self:
+                worker.cancel()
+        await super()._shutdown()
+
     def _handle_exception(self, error: Exception) -> None:
         """Ignore errors of a page or a program that was closed while it was still loading."""
         node = active_message_pump.get(self)

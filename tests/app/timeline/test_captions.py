@@ -113,7 +113,7 @@ def test_reports_the_fees_of_full_blocks_in_coins() -> None:
 def test_a_slashing_caption_gives_the_amount() -> None:
     session = open_run(3, "classroom-pos")
     ATTACKS["equivocation"].start(session, session.simulation)
-    assert play(session, 120).endswith("must leave and will lose about 8 of its 32 coins.")
+    assert play(session, 120).endswith("must leave, and will lose about 8 of its 32 coins.")
 
 
 def test_an_attack_caption_yields_to_later_faults_and_expires() -> None:

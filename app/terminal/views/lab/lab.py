@@ -166,14 +166,7 @@ class LabView(Panels, View):
         """Whether a comparison is running."""
         return self._worker is not None
 
-    @property
-    def _is_dismantled(self) -> bool:
-        """Whether the application is closing and has removed the widgets. A comparison can outlast them."""
-        return not self.query("#lab-state")
-
     def _show_board(self) -> None:
-        if self._is_dismantled:
-            return
         self._first = min(self._first, self._count_positions() - 1)
         self._board.show_table(present.build_board(self._scores, self._first, self._board.size.width))
         failures = present.describe_failed_runs(self._scores) + present.describe_noted_runs(self._scores)
@@ -297,8 +290,6 @@ class LabView(Panels, View):
             problem = OUT_OF_MEMORY
         finally:
             self._worker = None
-        if self._is_dismantled:
-            return
         self._show_state(problem)
         if not problem and self.has_class("-folded") and not self.active:
             self.action_panel()

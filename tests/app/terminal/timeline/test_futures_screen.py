@@ -74,11 +74,3 @@ async def test_the_lab_explains_an_experiment_that_ran_out_of_memory(start_still
         app.clear_notifications()
         await app.run_command("lab.compare")
         await app.wait_until(lambda: "There is not enough memory" in app.get_text())
-
-
-async def test_a_comparison_that_outlasts_the_screen_does_not_crash_the_program(start_still) -> None:
-    async with start_still(views=("network", "lab")) as (app, _):
-        lab = app.get_view("lab")
-        await lab.remove_children()  # as quitting does
-        await lab._compare(app.run_shown.simulation.scenario, ("raft",), 1, 1_000_000)
-        assert "raft" in str(lab._scores)

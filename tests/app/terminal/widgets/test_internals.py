@@ -17,6 +17,7 @@ from textual.dom import DOMNode
 from textual.screen import Screen
 from textual.widget import Widget
 from textual.widgets import Button, Checkbox, Input, OptionList, RadioButton, Static
+from textual.worker import WorkerState
 
 from app.terminal.widgets import internals
 from tests.app.conftest import Stage
@@ -118,6 +119,7 @@ def test_no_other_module_overrides_a_private_method(interface_modules: dict[str,
         (internals.BaseScreen, "_compositor_refresh"),
         (internals.BaseApp, "_display"),
         (internals.BaseApp, "_refresh_notifications"),
+        (internals.BaseApp, "_shutdown"),
         (internals.BaseApp, "_handle_exception"),
         (internals.BaseApp, "_fatal_error"),
     ],
@@ -190,6 +192,20 @@ async def test_reads_the_title_and_the_painted_lines_of_a_widget(monkeypatch: py
         assert internals.get_dirty_lines(label) == set()
         label.refresh(label.size.region)
         assert internals.get_dirty_lines(label) == {0}
+
+
+async def test_stopping_a_headless_program_ends_a_worker_before_it_removes_its_widgets(start_still) -> None:
+    async with start_still(views=("network", "lab")) as (app, _):
+        lab = app.get_view("lab")
+
+        async def draw_forever() -> None:
+            while True:
+                lab.query_one("#lab-board")
+                await asyncio.sleep(0)
+
+        worker = lab.run_worker(draw_forever)
+        await asyncio.sleep(0)
+    assert worker.state is WorkerState.CANCELLED
 
 
 async def test_finds_the_line_of_an_option() -> None:
