@@ -49,7 +49,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.slower", "less_than_sign", "Slower", "Slow the simulation down.", "steer('change_speed', -1)", scope=RUN),
     CommandSpec("run.faster", "greater_than_sign", "Faster", "Speed the simulation up.", "steer('change_speed', 1)", scope=RUN),
     CommandSpec("run.live", f"end,{NOW_KEY}", "Go to now", f"Return to the present and follow the run live. In lists, press {NOW_KEY}.", "steer('go_live')", scope=RUN),
-    CommandSpec("run.start", "home", "Go to the start", "Go to the start of the run.", "steer('seek', 0)", scope=RUN),
+    CommandSpec("run.start", "home", "Go to the start", "Go to the start of the run. In lists, go to the first row.", "steer('seek', 0)", scope=RUN),
     CommandSpec("run.moments", "", "Go to a moment", "List forks, reorgs, faults, bookmarks and your payments.", "app.page('timeline.bookmarks:ask_moment')", scope=RUN),
     CommandSpec("run.next-mark", "right_curly_bracket", "Next mark", "Go to the next fork, reorg, fault, bookmark or payment.", "app.page('timeline.bookmarks:go_on', 1)", scope=RUN, back_key="left_curly_bracket"),
     CommandSpec("run.next-caption", "pagedown", "Next caption", "Play to the next caption, show its screen and pause. Press again to skip to that caption.", "app.slide(1)", scope=RUN, back_key="pageup"),

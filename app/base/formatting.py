@@ -78,6 +78,12 @@ def format_coins(amount: int, ledger: LedgerParameters, decimals: int | None = N
     return f"{format_amount(amount, ledger, decimals)} {COIN_SYMBOL}"
 
 
+def round_up(amount: int, ledger: LedgerParameters) -> int:
+    """Round what is paid up to four decimals, because balances are rounded down: so the numbers add up."""
+    step: int = 10 ** (ledger.decimals - 4)
+    return -(-amount // step) * step
+
+
 def format_stake(amount: int, decimals: int | None = None) -> str:
     """Return an amount in consensus units (10⁻⁹ coins) with its symbol."""
     return f"{units.format_amount(amount, decimals)} {COIN_SYMBOL}"

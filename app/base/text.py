@@ -20,6 +20,7 @@ _SPACES: Final = frozenset("\t\n\r\x0b\x0c\x85\u2028\u2029\xa0\u202f")
 _INVISIBLE: Final = frozenset("\u115f\u1160\u3164\uffa0\u034f") | frozenset(chr(c) for c in range(0xFE00, 0xFE10))
 SPACE_IN_NUMBER: Final = r"(?<=\d) (?=\d{3}(?!\d)|CR\b|%)"
 """A space at which no line breaks: those in ``7 777.03 CR`` and ``22 %``."""
+_NUMBER: Final = re.compile(r"\d+(?:[ ./]\d+)*")
 _GLUE: Final = "\u2007"
 """A figure space, which ``textwrap`` takes for part of a word."""
 _MARKS_IN_A_ROW: Final = 2
@@ -57,6 +58,16 @@ def cut(text: str, width: int) -> str:
     if cell_len(text) <= width:
         return text
     return set_cell_size(text, width - 1).rstrip() + "…" if width > 0 else ""
+
+
+def cut_sentence(text: str, width: int) -> str:
+    """Truncate like ``cut``, but leave out a number that would lose digits, since ``4…`` misrepresents 42."""
+    short = cut(text, width)
+    if short != text:
+        for number in _NUMBER.finditer(text):
+            if number.start() < len(short) - 1 < number.end():
+                return f"{text[: number.start()]}…"
+    return short
 
 
 def fit(text: str, width: int, justify: Justify = "left") -> str:

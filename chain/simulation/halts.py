@@ -20,6 +20,7 @@ from chain.consensus.snowman import SnowmanRules
 from chain.consensus.tendermint_rules import TendermintRules
 from chain.consensus.validators import Holdings
 from chain.simulation import commands as c
+from chain.simulation.collusion_attack import SharedKeys, assign_keys, list_voters
 from chain.simulation.facts import is_ancestor, is_never_final
 from chain.simulation.fault_base import find_faults
 from chain.simulation.idling import Idling
@@ -95,26 +96,30 @@ def compute_sync_delay_us(world: World) -> int:
     return max(MIN_DELAY_US, SYNC_INTERVALS * world.consensus.rules.interval_us)
 
 
-def list_colluders(world: World, at_us: int) -> set[int]:
-    """Return the validators that vote on both sides of a split."""
-    faults = find_faults(world, at_us)
-    return {node for fault in faults if isinstance(fault.command, c.Collude) for node in fault.nodes}
+def find_shared_keys(world: World, at_us: int) -> SharedKeys:
+    """Return the nodes that also sign for colluders on the other side of a split."""
+    shared: SharedKeys = {}
+    for fault in find_faults(world, at_us):
+        if isinstance(fault.command, c.Collude):
+            online = world.network.links.get_online(fault.since_us).tolist()
+            shared |= assign_keys(world, fault.nodes, fault.sides, online)
+    return shared
 
 
 def sum_synced_power(world: World, power: Holdings, block: BlockRecord, at_us: int) -> int:
     """Return the power of the running nodes that have a block, or have only just started and are catching up.
 
-    Colluders always count, since their keys sign on both sides.
+    The colluders for whom these nodes sign count too.
     """
-    colluders = list_colluders(world, at_us)
     links = world.network.links
     before_us = at_us - compute_sync_delay_us(world)
-    return sum(
-        amount
-        for node, amount in zip(power.nodes, power.amounts, strict=True)
-        if links.is_online(node, at_us)
-        and (block.known_us[node] <= at_us or node in colluders or not links.is_online(node, before_us))
-    )
+    synced = {
+        node
+        for node in power.nodes
+        if links.is_online(node, at_us) and (block.known_us[node] <= at_us or not links.is_online(node, before_us))
+    }
+    voters = set(list_voters(synced, find_shared_keys(world, at_us)))
+    return sum(amount for node, amount in zip(power.nodes, power.amounts, strict=True) if node in voters)
 
 
 def list_gaps(world: World, canonical: Sequence[BlockRecord]) -> list[Gap]:

@@ -109,9 +109,7 @@ def preview_fault(world: World, fault: Fault) -> str:
         return explain_mistake(error)
     if sides is None:
         return to_sentence(describe_fault(fault, name_nodes(world)))
-    outcome = describe_sides(world, sides, has_heights=False)
-    return (
-        f"Then: {outcome}"
-        if len(sides) != 1 or isinstance(fault, Stop)
-        else (f"All nodes can still reach each other. {outcome}")
-    )
+    outcome = describe_sides(world, sides, is_preview=True)
+    if len(sides) == 1 and not isinstance(fault, Stop):
+        return f"All nodes can still reach each other. {outcome}"
+    return f"Then: {outcome}"

@@ -17,7 +17,8 @@ from app.run.reasons import Halted, Partitioned, TooFewValidators, Turnout
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent, HashingRules
 from chain.network.topology import IntArray
-from chain.simulation.halts import HALTED_INTERVALS, is_on_demand, list_colluders
+from chain.simulation.collusion_attack import list_voters
+from chain.simulation.halts import HALTED_INTERVALS, find_shared_keys, is_on_demand
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -63,6 +64,7 @@ class Liveness:
                 self.holdings[node] = self.holdings.get(node, 0) + held
         self._quorum = consensus.rules.get_quorum(sum(self.holdings.values()))
         self._running = [node for node in self.holdings if world.network.links.is_online(node, at_us)]
+        self._shared = find_shared_keys(world, at_us)
 
     def find_strongest(self, is_candidate: npt.NDArray[np.bool_] | None = None) -> int | None:
         """Return a running node, of the candidates or of all, on the side that holds most. None if all are off."""
@@ -72,6 +74,7 @@ class Liveness:
         for node in self._running:
             side = self._groups.item(node)
             held[side] = held.get(side, 0) + self.holdings[node]
+            held[side] += sum(self.holdings.get(absent, 0) for absent in self._shared.get(node, ()))
         return max(nodes[first_of_sides].tolist(), key=lambda node: held.get(self._groups.item(node), 0), default=None)
 
     def is_connected(self, node: int, other: int) -> bool:
@@ -84,7 +87,7 @@ class Liveness:
 
     def find_outage(self, node: int | None, *, is_for_finality: bool) -> TooFewValidators | Partitioned | Halted | None:
         """Return what keeps the side of a running node from a block that lasts, or from finality."""
-        running = self.count(self._running)
+        running = self._count_voters(self._running)
         needed = running.needed if is_for_finality or self._quorum.is_needed_for_blocks else 1
         if node is None or running.present < needed:
             return TooFewValidators(running)
@@ -100,11 +103,12 @@ class Liveness:
         return Partitioned(self.count_side(node), tuple(nodes.tolist()))
 
     def count_side(self, node: int) -> Turnout:
-        """Return how much of what makes blocks is running on a node's side. Colluders vote on each other's sides."""
-        present = {other for other in self._running if self.is_connected(node, other)}
-        if present & (colluders := list_colluders(self._world, self._at_us)):
-            present |= colluders.intersection(self._running)
-        return self.count(sorted(present))
+        """Return how much of what makes blocks is running on a node's side."""
+        return self._count_voters([other for other in self._running if self.is_connected(node, other)])
+
+    def _count_voters(self, nodes: Sequence[int]) -> Turnout:
+        """Return the turnout of some running holders, with the colluders for whom they sign."""
+        return self.count([node for node in list_voters(nodes, self._shared) if node in self.holdings])
 
     def count(self, present: Sequence[int]) -> Turnout:
         """Return the turnout of some holders."""

@@ -12,6 +12,9 @@ TOLD_SIDES: Final = 3
 """More sides than these are only counted."""
 _HOLDERS: Final = {"hash rate": "miners", "stake": "validators", "seats": "producers"}
 """Who holds a resource, unless it is named after them."""
+_SIGNED_RESOURCES: Final = ("signers", "seats")
+"""Their holders agree by signing blocks in turn. Under these protocols, votes only choose the holders."""
+_WILL_HALT: Final = "The chain will halt."
 
 
 class _Words(NamedTuple):
@@ -52,16 +55,22 @@ _COURSES: Final[dict[Course, _Words]] = {
 }
 
 
-def describe_sides(world: World, sides: Sequence[Side], *, has_heights: bool = True) -> str:
+def describe_sides(world: World, sides: Sequence[Side], *, is_preview: bool = False) -> str:
     """Return who takes part, and what comes of it: side by side, if the network is split."""
     if not sides:
-        return "No node is running, so the chain has halted."
+        return f"No node is running. {_WILL_HALT}" if is_preview else "No node is running, so the chain has halted."
     turnout = sides[0].turnout
     if len(sides) == 1:
-        return f"{describe_turnout(turnout)} {_COURSES[sides[0].course].of_network}"
-    split = "The network is split" if len(sides) == 2 else f"The network is split into {len(sides)} parts"
-    lead = f"{split}, and {name_needed(turnout)} must vote." if turnout.needed > 1 else f"{split}."
-    return " ".join([lead, *(describe_side(world, side, has_height=has_heights) for side in sides[:TOLD_SIDES])])
+        course = sides[0].course
+        outcome = _WILL_HALT if is_preview and course == "waiting" else _COURSES[course].of_network
+        sentences = [describe_turnout(turnout), outcome]
+    else:
+        split = "The network is split" if len(sides) == 2 else f"The network is split into {len(sides)} parts"
+        sentences = [f"{split}, and {describe_quorum(turnout)}." if turnout.needed > 1 else f"{split}."]
+        sentences += (describe_side(world, side, has_height=not is_preview) for side in sides[:TOLD_SIDES])
+    if any(set(side.voters).difference(side.nodes) for side in sides):
+        sentences.append("These counts include the keys that the colluders share.")
+    return " ".join(sentences)
 
 
 def describe_side(world: World, side: Side, *, has_height: bool = True) -> str:
@@ -96,7 +105,7 @@ def describe_turnout(turnout: Turnout) -> str:
     if not turnout.holders_present:
         return f"No {holders} are running."
     off = turnout.holders - turnout.holders_present
-    needed = f", and {name_needed(turnout)} must vote" if turnout.needed > 1 else ""
+    needed = f", and {describe_quorum(turnout)}" if turnout.needed > 1 else ""
     if not off:
         running = plural(turnout.holders, f"{holders.removesuffix('s')} is", f"{holders} are")
         return f"{running} running{needed}."
@@ -133,7 +142,13 @@ def format_present(turnout: Turnout) -> str:
     return f"{percent} % of the {turnout.resource}"
 
 
-def name_needed(turnout: Turnout) -> str:
+def describe_quorum(turnout: Turnout) -> str:
+    """Return what the protocol requires: ``9 must vote``, ``7 must sign``."""
+    verb = "sign" if turnout.resource in _SIGNED_RESOURCES else "vote"
+    return f"{_name_needed(turnout)} must {verb}"
+
+
+def _name_needed(turnout: Turnout) -> str:
     """Return the quorum, rounded up: ``9``, or ``67 %`` where holdings differ."""
     if turnout.is_even:
         return str(-(-turnout.needed * turnout.holders // turnout.total))

@@ -20,8 +20,9 @@ from chain.consensus.proof_of_authority import CliqueState
 from chain.consensus.snowman import SnowmanRules
 from chain.network.topology import IntArray
 from chain.simulation import commands as c
+from chain.simulation.collusion_attack import SharedKeys, assign_keys, list_voters
 from chain.simulation.faults import foresee_groups
-from chain.simulation.halts import HALTED_INTERVALS, list_colluders
+from chain.simulation.halts import HALTED_INTERVALS, find_shared_keys
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -56,7 +57,7 @@ class Side(NamedTuple):
 
     nodes: tuple[int, ...]
     voters: tuple[int, ...]
-    """The validators or miners that count here. Those who collude count on every side."""
+    """The validators or miners that count here. This includes colluders for whom one of the nodes signs."""
     holdings: Mapping[int, int]
     """What all of them hold, present or not, by node."""
     turnout: Turnout
@@ -68,7 +69,7 @@ class Side(NamedTuple):
 def list_sides(world: World, at_us: TimeUs) -> list[Side]:
     """Return the sides at a time, the strongest first. There is none if all nodes are off."""
     online = world.network.links.get_online(at_us).tolist()
-    return _build_sides(world, at_us, online, get_groups(world, at_us), list_colluders(world, at_us))
+    return _build_sides(world, at_us, online, get_groups(world, at_us), find_shared_keys(world, at_us))
 
 
 def foresee_sides(world: World, fault: c.Fault) -> list[Side] | None:
@@ -77,10 +78,11 @@ def foresee_sides(world: World, fault: c.Fault) -> list[Side] | None:
         return None
     now_us = world.now_us
     online, groups = foresee_groups(world, fault)
-    colluders = list_colluders(world, now_us)
+    shared = find_shared_keys(world, now_us)
     if isinstance(fault, c.Collude):
-        colluders.update(fault.find_target(world).nodes)
-    sides = _build_sides(world, now_us, online, groups, colluders)
+        target = fault.find_target(world)
+        shared |= assign_keys(world, target.nodes, target.sides, online)
+    sides = _build_sides(world, now_us, online, groups, shared)
     return None if any(side.course == "unknown" for side in sides) else sides
 
 
@@ -89,7 +91,7 @@ def is_disrupted(sides: Sequence[Side]) -> bool:
     return len(sides) != 1 or sides[0].course not in GOING
 
 
-def _build_sides(world: World, at_us: TimeUs, online: list[int], groups: IntArray, colluders: set[int]) -> list[Side]:
+def _build_sides(world: World, at_us: TimeUs, online: list[int], groups: IntArray, shared: SharedKeys) -> list[Side]:
     members: dict[int, list[int]] = {}
     for node in online:
         if world.access.is_allowed(Right.READ, node, at_us):  # an outsider is not cut off, but was never in
@@ -101,8 +103,7 @@ def _build_sides(world: World, at_us: TimeUs, online: list[int], groups: IntArra
         if head.index not in weighings:
             weighings[head.index] = Liveness(world, at_us, head)
         liveness = weighings[head.index]
-        present = sorted(colluders.union(nodes)) if colluders.intersection(nodes) else nodes
-        voters = [node for node in present if node in liveness.holdings]
+        voters = [node for node in list_voters(nodes, shared) if node in liveness.holdings]
         side = Side(
             nodes=tuple(nodes),
             voters=tuple(voters),

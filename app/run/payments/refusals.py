@@ -3,7 +3,7 @@
 from itertools import islice
 from typing import NamedTuple
 
-from app.base.formatting import format_coins
+from app.base.formatting import format_coins, round_up
 from app.run.blocks.heads import get_node_tip
 from app.run.cache import per_world
 from app.run.reasons import NodeRefusal
@@ -31,7 +31,8 @@ class RefusedTransaction(NamedTuple):
 def describe_shortfall(cost: int, balance: int, ledger: LedgerParameters) -> str:
     """Return why a balance is too low. The engine's words for it are part of a run's digest, so they can't change."""
     decimals = 4 if cost - balance >= ledger.coin // 1000 else None
-    has, needs = (format_coins(amount, ledger, decimals) for amount in (balance, cost))
+    has = format_coins(balance, ledger, decimals)
+    needs = format_coins(round_up(cost, ledger) if decimals else cost, ledger)
     return f"the account has {has}, but this costs up to {needs} with its fee"
 
 

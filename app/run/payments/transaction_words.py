@@ -18,7 +18,7 @@ from app.run import reasons
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_letter, name_block
 from app.run.blocks.movements import read_transfer
-from app.run.faults.side_words import describe_turnout, name_holders, name_needed, name_present
+from app.run.faults.side_words import describe_quorum, describe_turnout, name_holders, name_present
 from app.run.payments.action_words import describe_action
 from app.run.payments.payment import Payment
 from app.run.payments.transaction_view import SideStanding, State, TransactionView, TransactionViews
@@ -379,7 +379,7 @@ def _describe_side(turnout: reasons.Turnout) -> str:
         return f"{present}."
     if turnout.needed == 1:
         return f"{present}, and its blocks will count only if its branch wins."
-    return f"{present}, and {name_needed(turnout)} must vote."
+    return f"{present}, and {describe_quorum(turnout)}."
 
 
 def _name(world: World, node: int) -> str:

@@ -226,11 +226,10 @@ class Board:
         """Add the share of stake, seats or members that is online, and whether it is enough to make progress."""
         if len(self.sides) != 1:
             return
-        turnout = self.sides[0].turnout
-        is_enough = turnout.present >= turnout.needed
-        needed = ("needed", format_share(turnout.needed, turnout.total))
-        value = format_present(turnout)
-        self.add("running", value, needed, tone="good" if is_enough else "bad", note="" if is_enough else "halted")
+        side = self.sides[0]
+        needed = ("needed", format_share(side.turnout.needed, side.turnout.total))
+        problem = {"waiting": "halted", "marginal": name_course(side)}.get(side.course, "")
+        self.add("running", format_present(side.turnout), needed, tone="bad" if problem else "good", note=problem)
 
     def list_members(self, nodes: Sequence[int], build: Callable[[int], Member]) -> None:
         """Set the members. ``build`` takes a position in ``nodes``."""

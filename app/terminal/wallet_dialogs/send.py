@@ -20,7 +20,7 @@ from textual.message import Message
 from textual.suggester import Suggester
 from textual.widgets import Button, Input, Label, Static
 
-from app.base.formatting import OtherUnit, format_amount, format_coins, read_amount
+from app.base.formatting import OtherUnit, format_amount, format_coins, read_amount, round_up
 from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, wrap
@@ -377,10 +377,11 @@ class SendForm(Vertical):
         amount = self.balance.spendable - choice.max_fee if is_max else read_amount(number, self.app.ledger)
         if amount < 1:
             raise ChainroomError("Nothing is left after the fee." if is_max else NOT_POSITIVE)
-        amounts = self.balance.spendable, amount + choice.max_fee
-        has, needed = (format_amount(amount, self.app.ledger, 4) for amount in amounts)
-        what = f"✖ This costs up to {needed}, but you have {has} to spend." if amounts[0] < amounts[1] else ""
-        if what and amounts[0] + self.balance.incoming >= amounts[1]:
+        cost = amount + choice.max_fee
+        has = format_amount(self.balance.spendable, self.app.ledger, 4)
+        needed = format_amount(round_up(cost, self.app.ledger), self.app.ledger, 4)
+        what = f"✖ This costs up to {needed}, but you have {has} to spend." if self.balance.spendable < cost else ""
+        if what and self.balance.spendable + self.balance.incoming >= cost:
             what = "✖ Your coins won't arrive until the next block."
         return PaymentRequest(Transfer(recipient, amount, self.memo), name, choice, is_max), what
 

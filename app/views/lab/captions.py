@@ -105,7 +105,7 @@ def describe_comparison(world: World, comparison: Comparison, entries: Sequence[
     sentences = (
         describe_setup(scenario, seed, comparison.until_us),
         "" if comparison.is_done else progress,
-        f"Faults applied: {_list_steps(world, applied)}." if applied else "",
+        f"Applied from your run: {_list_steps(world, applied)}." if applied else "",
         describe_left_out(world, others),
         *_describe_late_faults(world, comparison),
         *map(to_sentence, comparison.refusals),

@@ -8,11 +8,11 @@ from app.figures.tally import MAX_SEGMENTS, Column, Group, Line, Member, Segment
 from app.run.faults.byzantine import list_dishonest
 from app.run.faults.side_words import (
     TOLD_SIDES,
+    describe_quorum,
     describe_sides,
     is_counted,
     name_course,
     name_holders,
-    name_needed,
     name_side,
 )
 from app.run.faults.sides import GOING, Side
@@ -48,7 +48,7 @@ def _build_line(side: Side) -> Line:
         return Line(0.5, "half")
     if side.course == "unknown":
         return Line(0, "")
-    return Line(turnout.needed / turnout.total, f"{name_needed(turnout)} must vote")
+    return Line(turnout.needed / turnout.total, describe_quorum(turnout))
 
 
 def _iter_members(board: Board, liars: Collection[int]) -> Iterator[Member]:
@@ -97,7 +97,8 @@ def _iter_whole(board: Board, liars: Collection[int]) -> Iterator[Column]:
     )
     if board.votes is not None:
         voters = [node for node in board.votes.nodes if node in side.holdings]
-        is_enough = sum(side.holdings[node] for node in voters) >= turnout.needed
+        has_quorum = sum(side.holdings[node] for node in voters) >= turnout.needed
+        is_enough = has_quorum and side.course != "marginal"
         yield Column(
             id="votes",
             label=board.votes.title,

@@ -4,14 +4,14 @@ from collections.abc import Sequence
 from typing import Final
 
 from app.base.entities import Entity
-from app.base.formatting import format_coins, name_node
+from app.base.formatting import format_coins, name_node, round_up
 from app.base.models import NamedValue
 from app.base.storage.accounts import WalletAccount
 from app.figures.wallet import Asset
 from app.run.payments.payment import format_signed
 from app.views.wallet.balances import Balance
 from app.views.wallet.holdings import Holding
-from app.views.wallet.payment_history import describe_keys, round_up
+from app.views.wallet.payment_history import describe_keys
 from chain import units
 from chain.simulation.world import World
 from chain.units import COIN_SYMBOL, NodeId

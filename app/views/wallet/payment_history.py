@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
 from app.base.commands import name_key
-from app.base.formatting import format_amount, format_clock, plural
+from app.base.formatting import format_amount, format_clock, plural, round_up
 from app.base.glyphs import get_bar
 from app.base.models import Cell, Column, Explanation
 from app.base.storage.accounts import WalletAccount
@@ -63,12 +63,6 @@ def build_account_row(
         Cell(format_amount(balance.confirmed, ledger, 4), "text"),
         Cell(pending, "pending"),
     )
-
-
-def round_up(amount: int, ledger: LedgerParameters) -> int:
-    """Round what is paid up to four decimals, because balances are rounded down: so the numbers add up."""
-    step: int = 10 ** (ledger.decimals - 4)
-    return -(-amount // step) * step
 
 
 def format_fee(fee: int, ledger: LedgerParameters) -> str:

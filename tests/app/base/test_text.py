@@ -1,5 +1,6 @@
 """Untrusted text, glyphs, and one-line pictures."""
 
+import re
 import unicodedata
 
 from hypothesis import given
@@ -8,7 +9,7 @@ from rich.cells import cell_len
 
 from app.base import glyphs
 from app.base.glyphs import format_short, get_bar, get_sparkline
-from app.base.text import clean, cut, fit, set_in
+from app.base.text import clean, cut, cut_sentence, fit, set_in
 
 
 def test_removes_control_and_bidirectional_characters() -> None:
@@ -71,3 +72,12 @@ def test_abbreviates_numbers() -> None:
     assert [format_short(value) for value in (0, 0.25, 950, 12_300, 4_500_000, 2e9, -20)] == [
         "0", "0.25", "950", "12.3k", "4.5M", "2G", "-20",
     ]  # fmt: skip
+
+
+def test_a_cut_sentence_has_all_digits_of_a_number_or_none() -> None:
+    text = "rent · block 1 204 · 42 blocks deep"
+    for width in range(len(text) + 2):
+        short = cut_sentence(text, width)
+        assert cell_len(short) <= width
+        assert set(re.findall(r"\d[\d ]*\d|\d", short)) <= {"1 204", "42"}
+    assert [cut_sentence(text, width) for width in (23, 24)] == ["rent · block 1 204 · …", "rent · block 1 204 · 42…"]

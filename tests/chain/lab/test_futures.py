@@ -8,7 +8,7 @@ from app.run.faults.syntax import add_faults
 from app.run.saves.starting import read_shipped_scenario
 from chain.adversary.double_spending import DoubleSpending
 from chain.lab.attack_simulations import build_network
-from chain.lab.futures import Future, compute_chance, find_payment, open_run, run_future, summarize
+from chain.lab.futures import Future, compute_chance, describe_answer, find_payment, open_run, run_future, summarize
 from chain.replay import iter_verification, record
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import DoubleSpend, MineBlock, Redraw, RequestCoins, SetTraffic
@@ -104,3 +104,10 @@ def test_a_payment_is_not_reversed_while_its_side_is_merely_behind(span, facts) 
         simulation.submit(MineBlock(node))
     simulation.run_until("10s")
     assert run_future(Future(json.dumps(record(simulation)).encode(), 10 * SECOND, 60 * SECOND, 1, payment)) == facts
+
+
+@pytest.mark.parametrize("forks", [0, 3])
+def test_the_answer_says_that_a_payment_mined_again_is_not_reversed_if_the_chain_forks(forks) -> None:
+    summary = {"answer": "the payment is reversed in 0 of 3 futures", "count": 3}
+    answer = describe_answer(summary | {"facts": {"fork": forks, "confirmed": 3}})
+    assert ("doesn't count as reversed if another block includes it again" in answer) == bool(forks)

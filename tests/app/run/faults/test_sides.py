@@ -7,6 +7,7 @@ import pytest
 
 from app.base.models import GridCell
 from app.run.attacks import describe_attack
+from app.run.faults.liveness import is_halted
 from app.run.faults.side_words import describe_side, describe_sides
 from app.run.faults.sides import foresee_sides, is_disrupted, list_sides
 from app.run.faults.syntax import parse_fault
@@ -240,6 +241,28 @@ def test_snowman_hardly_finalises_with_exactly_its_quorum():
     run.submit(parse_fault("stop n00 n01"))
     run.run_until(20 * SECOND)
     assert run.world.view(7).get_finalized().height == 0
+    board = build_board(run.world, run.now_us)
+    assert [column.note for column in build_tally(board).columns] == ["6: stalls", "6 so far"]
+    assert [(field.tone, field.note) for field in board.fields if field.label == "running"] == [("bad", "stalls")]
+
+
+@pytest.mark.parametrize("seconds", [0, 4])
+@pytest.mark.parametrize("fault", ["stop n00", "stop n02", "stop n01 n02", "stop n04", "partition n00", "crash n00"])
+def test_a_side_has_the_colluders_votes_only_while_the_node_with_their_keys_is_there(fault, seconds):
+    run = begin("tendermint", "collude n00 n01 n02 n03", seconds=seconds)
+    run.submit(parse_fault(fault))
+    sides = list_sides(run.world, run.now_us)
+    since_us = run.now_us + 4 * SECOND
+    run.run_until(since_us + 16 * SECOND)
+    progress = [measure_progress(run.world, side.nodes, since_us, run.now_us) for side in sides]
+    assert progress == [OUTCOMES[side.course] for side in sides]
+    assert is_halted(run.world, run.now_us) == ((True, True) not in progress)
+
+
+def test_a_split_explains_why_its_sides_have_more_votes_than_nodes():
+    explanation = "These counts include the keys that the colluders share."
+    assert explanation in describe(begin("tendermint", "collude n00 n01 n02 n03", seconds=0))
+    assert explanation not in describe(begin("tendermint", "partition half", seconds=0))
 
 
 def test_the_past_has_the_sides_of_its_time():

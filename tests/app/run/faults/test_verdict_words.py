@@ -1,8 +1,10 @@
-"""A verdict says whether a failure is over."""
+"""A verdict says whether a failure is over, and claims no more than the run shows."""
+
+from collections import defaultdict
 
 import pytest
 
-from app.run.faults.verdict_words import describe_failures
+from app.run.faults.verdict_words import describe_failures, describe_notes
 
 SAFE = {"conflicting_nodes": 0, "conflicting_final_blocks": 0, "lost_confirmed_blocks": 0}
 
@@ -15,3 +17,8 @@ def test_the_last_of_several_halts_decides_whether_the_chain_is_still_halted(is_
     ]
     [sentence] = describe_failures(SAFE | {"halts": halts})
     assert sentence.startswith(lead)
+
+
+def test_a_nonce_used_on_both_sides_is_not_called_a_double_spend_since_it_may_be_an_accident():
+    [sentence] = describe_notes({"notes": defaultdict(list, displaced_payments=1)})
+    assert sentence.startswith("A fork permanently undid 1 confirmed payment whose nonce was used for something else")

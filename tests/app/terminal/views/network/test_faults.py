@@ -1,5 +1,6 @@
 """The fault dialogs, as users operate them: a verb, then whom, with a preview."""
 
+import pytest
 from textual.widgets import OptionList
 
 from app.run.faults.syntax import list_faults, write_fault
@@ -38,6 +39,16 @@ async def test_a_verb_and_then_whom_start_a_fault_whose_preview_is_true(start_st
         assert read(app).count("others are waiting with 6 of 12 members.") == 2
         await pilot.press("f")
         assert list_titles(app)[:3] == ["Heal partition half", "Heal everything", "Cut off"]
+
+
+@pytest.mark.parametrize(
+    ("fault", "preview"),
+    [("stop half", "and 7 must vote. The chain will halt."), ("stop all", "No node is running. The chain will halt.")],
+)
+async def test_a_preview_does_not_say_that_the_chain_has_already_halted(start_still, fault, preview):
+    async with start_still((80, 24), 5, RAFT) as (app, pilot):
+        await pilot.press("f", *fault)
+        assert preview in read(app)
 
 
 async def test_nodes_can_be_typed_in_either_list_and_escape_leads_back(start_still):

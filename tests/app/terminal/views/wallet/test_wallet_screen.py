@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from textual.widgets import Input, Static
 
-from app.base.formatting import format_coins
+from app.base.formatting import format_amount, format_coins
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.run.attacks import describe_attack
@@ -231,6 +231,9 @@ async def test_reports_invalid_input_while_typing(home: Path) -> None:
             )
         form.fill("Omar", "0,125")
         assert form.read()[0] is not None, "a comma before decimals is one"
+        form.fill("Omar", "max")
+        form.fill("Omar", format_amount(form.read()[0].action.amount + 1, player.app.ledger))
+        assert "costs up to 100.0001, but you have 100 to spend" in form.read()[1]
 
 
 async def test_tab_follows_the_send_form_in_order_and_missing_fields_are_reported(home: Path) -> None:
