@@ -63,6 +63,11 @@ def format_clock(time_us: int) -> str:
     return format_time(time_us).replace("  ", " ").removeprefix("day 0 ")
 
 
+def format_clock_seconds(time_us: int) -> str:
+    """Return a time to the second: ``02:14:37``."""
+    return format_clock(time_us).partition(".")[0]
+
+
 def format_delay(span_us: int) -> str:
     """Return a delay: ``+312 ms``."""
     return "–" if span_us >= NEVER // 2 else f"+{format_span(span_us)}"

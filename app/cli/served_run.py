@@ -9,7 +9,7 @@ from typing import NamedTuple
 import click
 from msgspec.structs import replace
 
-from app.base.formatting import format_clock, plural
+from app.base.formatting import format_clock_seconds, plural
 from app.base.storage.errors import StorageError
 from app.base.storage.installation import name_command
 from app.base.storage.save_names import LAST
@@ -117,7 +117,7 @@ def _open_requested(
         session = _open_class(request, saves, wanted, on_progress)
     else:
         if resumed is not None and not request.is_class:
-            note(f"{_KILLED} continues at {format_clock(resumed['end_us'])[:-4]}.")
+            note(f"{_KILLED} continues at {format_clock_seconds(resumed['end_us'])}.")
         elif isinstance(wanted, Scenario):
             wanted = give_chain_id(wanted)
         session = open_session(saves, resumed or wanted, request.seed, on_progress, is_class=request.is_class)

@@ -44,7 +44,7 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
 
     Press Enter on an empty line to pause or resume, and Ctrl+C to quit.
     """
-    from app.base.formatting import format_clock
+    from app.base.formatting import format_clock_seconds
     from app.cli.sources import check_is_sound, read_source, reporting_failure, sets_chain_id
     from app.run.saves.starting import build_session, find_description
     from app.timeline.narrator import Narrator
@@ -72,7 +72,7 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
     with suppress(KeyboardInterrupt), reporting_failure(session.simulation):
         _plan_actions(lines, narrator, 0, is_heard)
         for at_us, text in narrator.iter_sentences(until_us):
-            print_text(f"{format_clock(at_us)[:-4].removeprefix('00:')} {text}")
+            print_text(f"{format_clock_seconds(at_us).removeprefix('00:')} {text}")
             _plan_actions(lines, narrator, len(text.split()) / WORDS_PER_S, is_heard)
     print_text("The end.")
 

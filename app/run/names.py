@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from app.base.formatting import format_clock
+from app.base.formatting import format_clock_seconds
 from app.run.protocols.presentation import find_presentation
 from app.run.session import Session
 from app.run.tag import RunTag
@@ -50,4 +50,4 @@ def add_number(name: str, number: int) -> str:
 
 def name_time(time_us: int) -> str:
     """Return a moment in few digits: ``4:03``, ``1:04:03``."""
-    return format_clock(time_us).partition(".")[0].removeprefix("00:").removeprefix("0")
+    return format_clock_seconds(time_us).removeprefix("00:").removeprefix("0")

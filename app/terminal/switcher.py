@@ -11,7 +11,7 @@ from textual.notifications import Notification
 
 from app.base.background import run_beside
 from app.base.crash_report import OUT_OF_MEMORY
-from app.base.formatting import format_clock
+from app.base.formatting import format_clock_seconds
 from app.base.models import WorkView
 from app.base.storage.errors import StorageError
 from app.base.storage.save_names import LAST
@@ -54,10 +54,6 @@ OPENING_NOTICE_S: Final = 3600.0
 
 def _tells_opening(notification: Notification) -> bool:
     return notification.timeout == OPENING_NOTICE_S
-
-
-def _name_moment(at_us: int) -> str:
-    return format_clock(at_us)[:-4]
 
 
 def _name_run(source: Source) -> str:
@@ -127,7 +123,7 @@ class Switcher:
         session = app.run_shown
         with self._clock.paused():  # also while saving, so that only the user can move the cursor
             try:
-                with app.waits.begin(WorkView(f"Going back to {_name_moment(at_us)}")) as wait:
+                with app.waits.begin(WorkView(f"Going back to {format_clock_seconds(at_us)}")) as wait:
                     await run_beside(session.settle)
                     run = await run_beside(build, wait.report)
                     await run_beside(get_index, run.world)
@@ -331,7 +327,7 @@ class Switcher:
     def describe_computing(self, awaited_us: int) -> WorkView:
         """Return how far the run is on its way to a moment."""
         escape = "cancel" if self.can_stop_computing() else ""
-        return WorkView(f"Computing to {_name_moment(awaited_us)}", self._app.run_shown.computed_share, escape)
+        return WorkView(f"Computing to {format_clock_seconds(awaited_us)}", self._app.run_shown.computed_share, escape)
 
     def can_stop_computing(self) -> bool:
         """Return whether escape gives up a moment. On a page it leads back, and half a lesson would be of no use."""
@@ -346,11 +342,11 @@ class Switcher:
         """Return from an unfinished branch to its origin. Any other run stays where it has got to."""
         app = self._app
         session = app.run_shown
-        wanted = _name_moment(session.awaited_us or 0)
+        wanted = format_clock_seconds(session.awaited_us or 0)
         app.guard(lambda shown: shown.stop_computing())
         app.entry = ""
         if session.parent is None:
-            app.show_notice(f"Stopped at {_name_moment(session.now_us)}, on the way to {wanted}.")
+            app.show_notice(f"Stopped at {format_clock_seconds(session.now_us)}, on the way to {wanted}.")
         else:
             app.futures = [future for future in app.futures if future is not session]
             self._enter(session.parent)

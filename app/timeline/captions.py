@@ -6,7 +6,7 @@ from itertools import islice
 from typing import Final, NamedTuple
 
 from app.base.commands import name_key
-from app.base.formatting import format_amount, format_clock, join_names, name_maker, plural
+from app.base.formatting import format_amount, format_clock_seconds, join_names, name_maker, plural
 from app.base.models import CaptionView
 from app.run.blocks.credits import read_block_reward
 from app.run.blocks.earnings import find_reward_status
@@ -70,7 +70,7 @@ def build_note(session: Session) -> str:
     index = count_reached(session, bookmarks)
     note = bookmarks[index - 1].note if index else ""
     following = bookmarks[index : index + 1]
-    ahead = [f"next, at {format_clock(bookmark.time_us)[:-4]}: {bookmark.name}" for bookmark in following]
+    ahead = [f"next, at {format_clock_seconds(bookmark.time_us)}: {bookmark.name}" for bookmark in following]
     return " · ".join(filter(None, (note, *ahead)))
 
 

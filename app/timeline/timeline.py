@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Iterable
 from typing import Final, NamedTuple
 
-from app.base.formatting import format_clock
+from app.base.formatting import format_clock, format_clock_seconds
 from app.base.models import Bars, HeaderView, TimelineMark, Transport, TransportView
 from app.run.blocks.heads import get_canonical, get_finalized
 from app.run.cache import per_world
@@ -121,7 +121,7 @@ def get_state(session: Session) -> Transport:
 
 def build_transport(session: Session) -> TransportView:
     """Return the content of the transport bar."""
-    clock = format_clock(session.cursor_us)[:-4]
+    clock = format_clock_seconds(session.cursor_us)
     is_hurried = session.hurried_speed or session.is_on_way
     reached = 0.0 if is_hurried else session.reached_speed  # an average over other speeds
     moment = "now".ljust(len(clock)) if session.is_live else clock  # padded to keep the width constant

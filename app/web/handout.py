@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from html import escape
 from typing import Any, Final, NamedTuple
 
-from app.base.formatting import format_clock, plural
+from app.base.formatting import format_clock_seconds, plural
 from app.base.storage.saves import SaveDocument
 from app.base.text import clean_lines
 from app.course.catalogue import find_lesson_of
@@ -65,7 +65,7 @@ def build_handout(document: SaveDocument) -> str:
     moments = sorted(_iter_moments(session, progress), key=lambda moment: moment.at_us)
     moments = moments or _list_command_moments(session)
     parts = [_draw_moment(session, moment) for moment in moments]
-    notes = [f"{format_clock(moment.at_us)[:-4]}: {moment.note}" for moment in moments if moment.note]
+    notes = [f"{format_clock_seconds(moment.at_us)}: {moment.note}" for moment in moments if moment.note]
     if progress is not None:
         lesson = progress.lesson
         guess = _ask(lesson.question, "Guess first") if lesson.question else ""
@@ -127,7 +127,7 @@ def _draw_moment(session: Session, moment: _Moment) -> str:
     time = ""
     pictures = ""
     if moment.has_picture:
-        time = f"<time>{format_clock(moment.at_us)[:-4]}</time>"
+        time = f"<time>{format_clock_seconds(moment.at_us)}</time>"
         pictures = _draw_pictures(session.simulation.world, moment.at_us)
     return f"<figure><figcaption>{lead}<p>{time}<b>{_to_html(story)}</b></p></figcaption>{pictures}</figure>"
 

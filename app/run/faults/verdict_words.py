@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple
 
-from app.base.formatting import format_clock, format_span, plural
+from app.base.formatting import format_clock_seconds, format_span, plural
 from chain.simulation.waiting import MANY_BLOCKS
 from chain.units import SECOND
 
@@ -129,4 +129,4 @@ def _iter_skipped(notes: Notes) -> Iterator[str]:
 
 
 def _format_moment(seconds: float) -> str:
-    return format_clock(round(seconds * SECOND))[:-4]
+    return format_clock_seconds(round(seconds * SECOND))

@@ -10,7 +10,7 @@ from typing import Any, Final, TypeVar, cast
 from msgspec.structs import replace
 from pydantic import BaseModel
 
-from app.base.formatting import format_clock
+from app.base.formatting import format_clock, format_clock_seconds
 from app.base.storage.errors import MissingFile
 from app.course.runs import get_lesson_name, get_student
 from app.run.attacks import describe_attack, get_beginning
@@ -279,7 +279,7 @@ class Classroom:
         now_us = self.host.now_us  # the bookmark keeps the run's save, even if another one is longer, as of a lesson
         self.host.session.bookmarks.add(Bookmark(now_us, "bookmark 1", "The class went back from here."))
         at_us = max(0, now_us - max(1, span_us))
-        message = f"The teacher has gone back to {format_clock(at_us)[:-4]}. What came later is undone."
+        message = f"The teacher has gone back to {format_clock_seconds(at_us)}. What came later is undone."
         left = await self.rewind(at_us, message)
         self.host.session.bookmarks.add(Bookmark(TimeUs(at_us), message, values={UNDONE: left.now_us}))
         await self.host.store()

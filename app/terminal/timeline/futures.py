@@ -8,7 +8,7 @@ from itertools import product
 from typing import Any, Final, TypeVar
 
 from app.base.background import run_beside
-from app.base.formatting import format_span, plural
+from app.base.formatting import format_clock_seconds, format_span, plural
 from app.base.models import Bar, ExperimentResult
 from app.run.commands.caveats import list_caveats
 from app.run.protocols.presentation import get_presentation
@@ -25,7 +25,6 @@ from app.views.lab.captions import (
     describe_followed,
     describe_left_out,
     describe_setup,
-    format_clock_seconds,
     join_sentences,
 )
 from app.views.lab.cluster import WorkInterrupted

@@ -13,7 +13,7 @@ from typing import Final
 from textual.widgets import Static
 
 from app.base.commands import name_entry, name_key
-from app.base.formatting import MOMENTS, format_clock, format_coins
+from app.base.formatting import MOMENTS, format_clock_seconds, format_coins
 from app.base.models import Choice
 from app.base.storage.errors import StorageError
 from app.base.storage.import_export import read_text
@@ -288,7 +288,7 @@ async def list_scheduled(app: WalletProgram) -> None:
     items = []
     for index, (entry, wallet_name) in enumerate(entries):
         whom = holders.describe(entry.payments[0].recipient) if len(entry.payments) == 1 else str(len(entry.payments))
-        when = f"at block {entry.height}" if entry.at_us is None else f"at {format_clock(entry.at_us)[:-4]}"
+        when = f"at block {entry.height}" if entry.at_us is None else f"at {format_clock_seconds(entry.at_us)}"
         source = f", from the wallet “{wallet_name}”" if wallet_name else ""
         items.append(Choice(str(index), when, f"{entry.describe_amount(app.ledger)} to {whom}{source}"))
     chosen = await app.push_screen_wait(ChoiceDialog("Scheduled payments · enter cancels one", items))

@@ -3,7 +3,7 @@
 from typing import Final
 
 from app.base.formatting import (
-    format_clock,
+    format_clock_seconds,
     format_count,
     name_maker,
     plural,
@@ -55,7 +55,7 @@ def build_public_chain(simulation: Simulation, _holders: Holders, at_us: TimeUs)
             Cell(f"#{record.height}", "final" if record.height <= final.height else "text"),
             Cell(shorten_hash(record.hash), "strong"),
             Cell(f"private {heights}" if anchors else "–", "accent" if anchors else "muted"),
-            Cell(format_clock(record.published_us)[:-4], "muted"),
+            Cell(format_clock_seconds(record.published_us), "muted"),
             Cell(name_maker(public, record) if record.height else "–"),
             Cell(str(len(record.block.transactions))),
         )

@@ -4,7 +4,15 @@ from collections.abc import Iterable, Sequence
 from math import ceil
 from typing import Final
 
-from app.base.formatting import format_clock, format_coins, format_span, join_names, name_node, plural, to_sentence
+from app.base.formatting import (
+    format_clock_seconds,
+    format_coins,
+    format_span,
+    join_names,
+    name_node,
+    plural,
+    to_sentence,
+)
 from app.run.address_holders import Holders
 from app.run.commands.caveats import describe_simplification, list_caveats
 from app.run.commands.command_counts import join_parts
@@ -29,11 +37,6 @@ _ATTACK_NAMES: Final[dict[type, str]] = {
     c.StartTwin: "the twin attack",
     c.Reorg: "the forced reorganisation",
 }
-
-
-def format_clock_seconds(time_us: int) -> str:
-    """Return a time to the second."""
-    return format_clock(time_us)[:-4]
 
 
 def name_fault(world: World, command: c.Command) -> str:

@@ -8,7 +8,7 @@ from typing import Any, Final, NamedTuple
 import numpy as np
 
 from app.base.commands import name_key
-from app.base.formatting import format_bytes, join_names, name_node, plural
+from app.base.formatting import format_bytes, format_clock_seconds, join_names, name_node, plural
 from app.base.models import Bar, ComparedBar, ExperimentResult
 from app.run.address_holders import get_person_name
 from app.run.attacks import describe_attack, get_beginning
@@ -18,7 +18,7 @@ from app.run.faults.byzantine import list_dishonest
 from app.run.faults.healing import find_cure
 from app.run.faults.liveness import is_halted
 from app.run.faults.sides import list_sides
-from app.views.lab.captions import format_clock_seconds, join_sentences, name_fault
+from app.views.lab.captions import join_sentences, name_fault
 from app.views.lab.scoreboard import Score, describe_failed_runs, describe_noted_runs, has_failed, name_protocol
 from chain.lab.fault_plan import begins_fault, ends_fault
 from chain.lab.futures import PAYMENT_FACTS

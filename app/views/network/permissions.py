@@ -9,7 +9,7 @@ from typing import Final
 
 from app.base.commands import name_key
 from app.base.entities import Entity
-from app.base.formatting import format_clock, name_node, plural, shorten_hash
+from app.base.formatting import format_clock, format_clock_seconds, name_node, plural, shorten_hash
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Table, Tone
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
@@ -90,7 +90,7 @@ def explain_cell(world: World, node: int, right: Right, at_us: TimeUs) -> Explan
     changed_us = max((access.get_changed_us(right, holder, at_us) for holder in holders), default=0)
     numbers = (
         ("who may", named + more if named else plural(len(allowed), "account")),
-        ("last changed", format_clock(changed_us)[:-4] if changed_us else "never"),
+        ("last changed", format_clock_seconds(changed_us) if changed_us else "never"),
     )
     title = f"{name_node(world, node)}: {right.value}"
     text = f"{cell.words} {DECIDING}"

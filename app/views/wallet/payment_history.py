@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
 from app.base.commands import name_key
-from app.base.formatting import format_amount, format_clock, plural, round_up
+from app.base.formatting import format_amount, format_clock, format_clock_seconds, plural, round_up
 from app.base.glyphs import get_bar
 from app.base.models import Cell, Column, Explanation
 from app.base.storage.accounts import WalletAccount
@@ -85,7 +85,7 @@ def describe_keys(account: WalletAccount) -> str:
     if policy is None:
         return "no key" if account.is_watch_only else ""
     count = len(policy.public_keys)
-    lock = f"can pay from {format_clock(policy.not_before_us)[:-4]}" if policy.not_before_us else ""
+    lock = f"can pay from {format_clock_seconds(policy.not_before_us)}" if policy.not_before_us else ""
     return ", ".join(filter(None, (f"{policy.threshold} of {count} keys" if count > 1 else "", lock))) or "1 key"
 
 
@@ -130,7 +130,7 @@ def build_entry(
         state = "broken" if tone == "bad" else "faded"
     is_bound = view.block is None and isinstance(payment.action, Call | Create)  # code may use less than its limit
     fee = f"fee {'up to ' if is_bound else ''}{format_fee(payment.own_fee, holders.ledger)}   "
-    when = format_clock(payment.time_us).split(".")[0]
+    when = format_clock_seconds(payment.time_us)
     aside = fee + when if payment.own_fee else when
     return Entry(
         id=f"entry {payment.id.hex()[:16]} {payment.part}",
@@ -170,7 +170,7 @@ def build_income_entry(income: Income, ledger: LedgerParameters, *, is_narrow: b
         is_named=True,
         what=change if is_cramped else f"{change} {COIN_SYMBOL}",
         note=note,
-        aside="" if is_narrow else format_clock(income.time_us).split(".")[0],
+        aside="" if is_narrow else format_clock_seconds(income.time_us),
     )
 
 

@@ -7,7 +7,7 @@ from time import perf_counter
 from typing import Final
 
 from app.base.background import run_beside
-from app.base.formatting import format_clock
+from app.base.formatting import format_clock_seconds
 from app.base.models import WorkView
 from app.base.storage.import_export import read_path, write_text
 from app.terminal.shell.dialogs import build_path_dialog, build_save_dialog
@@ -34,7 +34,7 @@ def ask_to_save_table(app: Program, readings: Readings) -> None:
             raise InvalidInput("file", path, "the path of a file that doesn't exist yet", sentence=sentence)
         start_worker(app, partial(_save, app, BlockTable(run, readings.weights), path), group="table")
 
-    lead = f"The table has a row for every block of the chain up to {format_clock(run.now_us)[:-4]}."
+    lead = f"The table has a row for every block of the chain up to {format_clock_seconds(run.now_us)}."
     app.push_screen(build_path_dialog(FILE_NAME, start, lead))
 
 

@@ -6,7 +6,7 @@ from itertools import pairwise
 from rich.cells import cell_len
 from textual.reactive import reactive
 
-from app.base.formatting import format_clock, plural
+from app.base.formatting import format_clock_seconds, plural
 from app.base.text import wrap
 from app.terminal.widgets.braille import BrailleCanvas
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
@@ -87,10 +87,10 @@ class SafetyChart(CanvasWidget, can_focus=True):
             x, y = locate(time_us, limit)
             x = left + x // 2
             y = top + y // 4
-            text = format_clock(time_us)[:-4]
+            text = format_clock_seconds(time_us)
             text += f" · {plural(confirmations, 'block')}" if confirmations else ""
             canvas.put(x, y, "◆", "good")
             canvas.put(x - len(text) - 1 if x - len(text) > left else x + 2, y, text, "good")
-        canvas.put(left, top + height + 1, format_clock(start_us)[:-4], "muted")
-        end = format_clock(end_us)[:-4]
+        canvas.put(left, top + height + 1, format_clock_seconds(start_us), "muted")
+        end = format_clock_seconds(end_us)
         canvas.put(canvas.width - 1 - len(end), top + height + 1, end, "muted")

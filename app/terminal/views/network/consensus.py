@@ -16,7 +16,7 @@ from textual.widgets import Button, Static
 
 from app.base.commands import get_command, get_key, name_keys
 from app.base.entities import Entity
-from app.base.formatting import format_clock, name_node
+from app.base.formatting import format_clock, format_clock_seconds, name_node
 from app.base.models import Cell, Choice, Column, Explanation
 from app.run.commands.command_words import describe_command
 from app.run.payments.transaction_words import YOU
@@ -151,7 +151,7 @@ class ConsensusPage(Panels, RunScreen):
 
     def _get_event_row(self, index: int) -> Row:
         event = self._shown_events[index]
-        return Cell(format_clock(event.time_us)[:-4], "muted"), Cell(event.text, event.tone)
+        return Cell(format_clock_seconds(event.time_us), "muted"), Cell(event.text, event.tone)
 
     def _show_buttons(self, session: Session) -> None:
         self.query_one("#consensus-chosen", Static).update(f"{name_node(self.app.world, self.get_node())}:")

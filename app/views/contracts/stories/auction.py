@@ -106,7 +106,13 @@ def _build_open_fields(reader: ContractReader, events: list[EmittedEvent]) -> tu
             reader.coins(reader.read("auction", "get_least_bid", started["auction"])),
             note="5 % more",
         ),
-        NamedValue("left", "time", left, "good" if is_sold else "pending", note="each bid extends it" if bids else ""),
+        NamedValue(
+            "left",
+            "time",
+            left,
+            "good" if is_sold else "pending",
+            note="each bid extends it" if bids else "",
+        ),
         NamedValue("owed", "owed", reader.coins(owed), note="to losing bidders"),
     )
 

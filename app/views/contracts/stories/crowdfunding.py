@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from app.base.formatting import format_clock, plural
+from app.base.formatting import format_clock_seconds, plural
 from app.base.models import Line, NamedValue, Series, Tone
 from app.base.text import fit
 from app.views.contracts.picture import draw_bar_with_mark
@@ -40,9 +40,8 @@ def build_story(reader: ContractReader) -> Story:
         is_over = reader.time_s >= project.deadline_s
         is_reached = total >= goal
         word, tone = WORDS[is_over][is_reached]
-        then = (
-            _describe_outcome(reader, project) if is_over else f"until {format_clock(project.deadline_s * SECOND)[:-4]}"
-        )
+        deadline = format_clock_seconds(project.deadline_s * SECOND)
+        then = _describe_outcome(reader, project) if is_over else f"until {deadline}"
         fields += [
             NamedValue(
                 project.label, project.label, f"{reader.coins(total)} of {project.goal_coins} CR", tone, note=word

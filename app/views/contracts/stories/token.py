@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from app.base.formatting import format_clock, format_count, plural
+from app.base.formatting import format_clock_seconds, format_count, plural
 from app.base.models import NamedValue
 from app.views.contracts.reader import Chart, ContractReader, Story, build_series
 from chain.economy.applications.token import TOKEN
@@ -36,7 +36,7 @@ def build_story(reader: ContractReader) -> Story:
         NamedValue(
             "until",
             "sale ends",
-            format_clock(end_s * 10**6)[:-4],
+            format_clock_seconds(end_s * 10**6),
             "muted",
             note="open" if reader.time_s < end_s else "over",
         ),
