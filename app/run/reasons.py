@@ -133,6 +133,11 @@ class Turnout(Struct, frozen=True):
     is_even: bool
     """Whether all hold the same, so that they can be counted instead of weighed."""
 
+    @property
+    def holders_needed(self) -> int:
+        """The number of holders that make a quorum, if all hold the same."""
+        return -(-self.needed * self.holders // self.total)
+
 
 class TooFewValidators(_Reason, frozen=True):
     """So many validators or miners are switched off that the others can't go on, even if they are connected."""

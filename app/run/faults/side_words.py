@@ -151,5 +151,5 @@ def describe_quorum(turnout: Turnout) -> str:
 def _name_needed(turnout: Turnout) -> str:
     """Return the quorum, rounded up: ``9``, or ``67 %`` where holdings differ."""
     if turnout.is_even:
-        return str(-(-turnout.needed * turnout.holders // turnout.total))
+        return str(turnout.holders_needed)
     return f"{-(-100 * turnout.needed // turnout.total)} %"

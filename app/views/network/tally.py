@@ -48,7 +48,8 @@ def _build_line(side: Side) -> Line:
         return Line(0.5, "half")
     if side.course == "unknown":
         return Line(0, "")
-    return Line(turnout.needed / turnout.total, describe_quorum(turnout))
+    share = turnout.holders_needed / turnout.holders if turnout.is_even else turnout.needed / turnout.total
+    return Line(share, describe_quorum(turnout))
 
 
 def _iter_members(board: Board, liars: Collection[int]) -> Iterator[Member]:

@@ -259,6 +259,12 @@ def test_a_side_has_the_colluders_votes_only_while_the_node_with_their_keys_is_t
     assert is_halted(run.world, run.now_us) == ((True, True) not in progress)
 
 
+def test_the_line_of_a_tally_is_at_the_number_that_it_names():
+    run = begin("tendermint", seconds=0)
+    line = build_tally(build_board(run.world, run.now_us)).line
+    assert (line.label, line.position) == ("5 must vote", 5 / 6)
+
+
 def test_a_split_explains_why_its_sides_have_more_votes_than_nodes():
     explanation = "These counts include the keys that the colluders share."
     assert explanation in describe(begin("tendermint", "collude n00 n01 n02 n03", seconds=0))
