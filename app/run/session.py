@@ -72,6 +72,8 @@ class Session(Playback):
     """Why the remote run can't be followed at the moment, as a sentence, or empty."""
     is_copy: bool = False
     """Whether the run belongs to another program, whose commands and clock it follows."""
+    copied_protocols: Sequence[str] = ()
+    """What ``list_protocols`` returns in that program, if its run has bookmarks from another protocol."""
     own_from: int = -1
     """Position in the log of the first command that the user gave. By default, those so far are somebody else's."""
 
@@ -88,6 +90,15 @@ class Session(Playback):
         if any(guide.is_sealed for guide in self.guides):
             return [bookmark for bookmark in self.bookmarks if read_record(bookmark) is None]
         return self.bookmarks
+
+    def list_protocols(self) -> Sequence[str]:
+        """Return the protocol under which each bookmark was written. A future takes over its parent's bookmarks."""
+        own = self.simulation.world.consensus.name
+        inherited = self.parent.list_protocols() if self.parent is not None else ()
+        if self.parent is None or set(inherited) <= {own}:
+            return self.copied_protocols or [own] * len(self.bookmarks)
+        earlier = list(self.parent.bookmarks)
+        return [inherited[earlier.index(bookmark)] if bookmark in earlier else own for bookmark in self.bookmarks]
 
     @property
     def has_applications(self) -> bool:

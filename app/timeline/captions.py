@@ -18,7 +18,7 @@ from app.run.faults.side_words import describe_sides
 from app.run.faults.sides import is_disrupted, list_sides
 from app.run.lesson_records import read_record
 from app.run.protocols.events import get_log
-from app.run.protocols.presentation import get_making, get_presentation
+from app.run.protocols.presentation import find_presentation, get_making, get_presentation
 from app.run.session import Session
 from app.timeline.headlines import find_shown_story
 from app.timeline.slides import STAYS_US, count_reached, find_slide, get_stay, has_slides, list_slides
@@ -135,12 +135,10 @@ def choose_caption(session: Session, since_us: int = 0, *, has_commands: bool = 
 
 def _attribute(session: Session, slide: Bookmark) -> str:
     """Return a caption. One that was copied from a run under another protocol says so, since it may be untrue here."""
-    origin = session
-    while origin.parent is not None and slide in origin.parent.bookmarks:
-        origin = origin.parent
-    if origin.simulation.world.consensus.name == session.simulation.world.consensus.name:
+    protocol = session.list_protocols()[session.bookmarks.index(slide)]
+    if protocol == session.simulation.world.consensus.name:
         return slide.name
-    return f"Written for {get_presentation(origin.simulation.world).title}: {slide.name}"
+    return f"Written for {find_presentation(protocol).title}: {slide.name}"
 
 
 def _describe_run(session: Session, since_us: int, *, has_commands: bool) -> RunCaption:

@@ -135,11 +135,16 @@ def name_present(turnout: Turnout) -> str:
 
 
 def format_present(turnout: Turnout) -> str:
-    """Return the share that takes part. With a quorum, it is rounded down, so that too little never reads as enough."""
-    percent = 100 * turnout.present // turnout.total
+    """Return the share that takes part: ``22 % of the hash rate``."""
+    return f"{compute_percent(turnout, turnout.present)} % of the {turnout.resource}"
+
+
+def compute_percent(turnout: Turnout, amount: int) -> int:
+    """Return a share of the holdings. With a quorum, it is rounded down, so that too little never reads as enough."""
+    percent = 100 * amount // turnout.total
     if turnout.needed == 1 and percent < 99:  # the shares of two sides should add up
-        percent = round(100 * turnout.present / turnout.total)
-    return f"{percent} % of the {turnout.resource}"
+        return round(100 * amount / turnout.total)
+    return percent
 
 
 def describe_quorum(turnout: Turnout) -> str:

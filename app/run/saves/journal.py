@@ -143,6 +143,9 @@ class Journal:
             view["lesson"] = lesson
         if session.bookmarks.slide in session.bookmarks:
             view["slide"] = session.bookmarks.index(session.bookmarks.slide)
+        protocols = session.list_protocols()
+        if set(protocols) - {run.world.consensus.name}:
+            view["protocols"] = protocols
         if session.scheduled:
             view[SCHEDULED] = " ".join(session.scheduled)
         results = dict(session.results)

@@ -8,6 +8,7 @@ from app.figures.tally import MAX_SEGMENTS, Column, Group, Line, Member, Segment
 from app.run.faults.byzantine import list_dishonest
 from app.run.faults.side_words import (
     TOLD_SIDES,
+    compute_percent,
     describe_quorum,
     describe_sides,
     is_counted,
@@ -132,7 +133,7 @@ def _judge(side: Side) -> State:
 def _count(side: Side, nodes: Collection[int]) -> str:
     if is_counted(side.turnout):
         return str(len(nodes))
-    return f"{100 * sum(side.holdings[node] for node in nodes) // side.turnout.total} %"
+    return f"{compute_percent(side.turnout, sum(side.holdings[node] for node in nodes))} %"
 
 
 def _get_holdings(side: Side, nodes: Collection[int]) -> dict[int, float]:

@@ -2,6 +2,7 @@
 
 import msgspec
 
+from app.run.new_run import set_protocol
 from app.run.saves.journal import Journal
 from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.session import Session
@@ -73,6 +74,29 @@ async def test_shows_the_caption_stepped_to_without_its_note(still_app: type[Cha
 
     async with app.run_test(size=(80, 24)):
         await wait_until(is_there, lambda: get_text(app))
+
+
+async def test_says_which_protocol_a_copied_caption_was_written_for(still_app, tmp_path) -> None:
+    scenario = read_shipped_scenario("quiet")
+    original = Session(build(scenario, 5))
+    original.bookmarks.add(Bookmark(TimeUs(SECOND), "Both halves go on"))
+    session = Session(build(set_protocol(scenario, "raft"), 5), parent=original)
+    session.simulation.run_until(TimeUs(3 * SECOND))
+    session.bookmarks.replace_all([*original.bookmarks, Bookmark(TimeUs(2 * SECOND), "Raft waits")])
+    journal = Journal(tmp_path / "saves")
+
+    def step_to(index: int) -> None:
+        go_to_slide(session, session.bookmarks[index])
+        journal.write(journal.build_line(session, "network"))
+
+    step_to(0)
+    app = Audience(tmp_path / "saves")
+    async with app.run_test(size=(80, 24)):
+        await wait_until(lambda: "Both halves go on" in get_text(app))
+        assert "Written for Proof of Work: Both halves go on" in get_text(app)
+        step_to(1)
+        await wait_until(lambda: "Raft waits" in get_text(app))
+        assert "Written for" not in get_text(app)
 
 
 async def test_follows_the_slides_of_a_recording_that_is_already_computed(still_app, tmp_path) -> None:

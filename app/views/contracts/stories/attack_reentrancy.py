@@ -47,7 +47,7 @@ ATTACKS: Final = (
 HEADLINES: Final = (
     "Savers use two banks; one of them sends coins before it updates the balance.",
     "The naive bank paid out the same savings again and again, and can no longer pay what it owes.",
-    "The repaired bank updates the balance first and then pays, so the same exploit reverted.",
+    "The repaired bank updates the balance before it pays, so the same exploit failed.",
 )
 BANKS: Final = {"naive": "naive bank", "fixed": "repaired bank"}
 SHOWN_LINES: Final = 4

@@ -181,6 +181,8 @@ def test_the_shares_of_two_sides_of_miners_add_up():
     sides = list_sides(run.world, run.now_us)
     assert any(100 * side.turnout.present % side.turnout.total for side in sides)
     assert sum(map(int, re.findall(r"(\d+) % of the hash rate", describe(run)))) == 100
+    columns = build_tally(build_board(run.world, run.now_us)).columns
+    assert [column.note.split()[0] for column in columns] == re.findall(r"(\d+) % of the hash rate", describe(run))
 
 
 def test_a_minority_of_signers_runs_out_of_turns_before_it_waits():
