@@ -100,11 +100,14 @@ def build_view(
 
     has_way_back = not (is_taught or session.tag.is_visit)
     is_over = has_way_back and describe_attack(session.simulation.world, session.cursor_us).is_over
-    return CaptionView(build_caption(session), _describe_way_back(name_way) if is_over else "")
+    return CaptionView(build_caption(session), _describe_way_back(session, name_way) if is_over else "")
 
 
-def _describe_way_back(name_way: Callable[[str], str]) -> str:
-    return f"Press {name_way('run.own')} to see your network before the attack, or {name_way('do.fault')} to end it."
+def _describe_way_back(session: Session, name_way: Callable[[str], str]) -> str:
+    from app.run.attacks import can_end_attack
+
+    ending = f", or {name_way('do.fault')} to end it" if can_end_attack(session.simulation.world) else ""
+    return f"Press {name_way('run.own')} to see your network before the attack{ending}."
 
 
 def _describe_start(session: Session) -> str:

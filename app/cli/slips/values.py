@@ -139,6 +139,8 @@ def _correct_span(text: str) -> list[str]:
 
 def _correct_fault(text: str) -> list[str]:
     """Add the missing time, and correct the words and the spans."""
+    from chain.simulation.commands import FAULTS
+
     timed = text.strip() if text.strip()[:1].isdecimal() else f"1m {text.strip()}"
     at, _, rest = timed.partition(" ")
     words, separator, duration = rest.partition(" for ")
@@ -148,7 +150,7 @@ def _correct_fault(text: str) -> list[str]:
     words = [words, *correct_words(words)][-1]
     duration = [duration, *_correct_span(duration)][-1]
     corrected = f"{at} {words}{separator}{duration}".strip()
-    is_fault = is_span(at) and words.partition(" ")[0] in known
+    is_fault = is_span(at) and words.partition(" ")[0] in FAULTS
     return [corrected] if is_fault and corrected != text.strip() else []
 
 

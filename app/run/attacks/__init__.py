@@ -14,8 +14,10 @@ from app.run.attacks.purchase import Purchase, find_purchase
 from app.run.attacks.war_game import describe_scores
 from app.run.cache import per_world
 from app.run.commands.given_commands import iter_commands
+from app.run.faults.syntax import list_endings
 from app.run.saves.starting import list_scenarios, read_shipped_scenario
 from chain.simulation import commands as c
+from chain.simulation.fault_base import find_active
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -72,6 +74,11 @@ def describe_attack(world: World, at_us: TimeUs, is_recent: bool = False) -> Att
                 return attack.story(world, command, record.time_us, at_us)._replace(since_us=record.time_us)
             break
     return AttackStatus("")
+
+
+def can_end_attack(world: World) -> bool:
+    """Return whether an attacker, or a fault that is an attack, is still at work."""
+    return bool(list_endings(world)) or any(get_beginning(fault.command) in _KINDS for fault in find_active(world))
 
 
 def find_robbery(world: World, at_us: TimeUs, *, is_recent: bool = False) -> Purchase | None:

@@ -28,6 +28,7 @@ _NUMBER: Final = r"(\d{1,9})"
 _DECIMAL: Final = r"(\d{1,9}(?:\.\d+)?)"
 """A fraction belongs to its field too, which then says that it takes whole numbers."""
 _ALLOWED: Final = f"{', '.join(c.FAULTS)}, then where, how much and how long, as in: partition europe for 2m"
+_HOW_TO_END: Final = "To end a fault, give it a duration, as in 'partition europe for 2m'."
 
 
 def parse_fault(text: str) -> c.AnyFault:
@@ -35,7 +36,8 @@ def parse_fault(text: str) -> c.AnyFault:
     head, _, duration = f" {text.lower()} ".partition(" for ")
     name, *words = head.split() or [""]
     if name not in c.FAULTS:
-        sentence = f"There is no fault called '{format_value(name)}'. {offer_choices(name, [*c.FAULTS])}"
+        advice = _HOW_TO_END if name == "heal" else offer_choices(name, [*c.FAULTS])
+        sentence = f"There is no fault called '{format_value(name)}'. {advice}"
         raise InvalidInput("fault", text, _ALLOWED, sentence=sentence)
     kind = c.FAULTS[name]
     values: dict[str, Any] = {}

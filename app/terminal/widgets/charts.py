@@ -206,10 +206,11 @@ class Histogram(BarsWidget):
             canvas.put(left - 1, y, "┤", "border")
         canvas.put(left - 1, height, "└" + "─" * (canvas.width - left), "border")
         canvas.put(0, height + 1, clean(self.unit, _LABEL_CELLS), "muted")
+        meanings = {}
         for reference in compared:
             y = height - 1 - min(height - 1, int(reference.reference / top * height))
-            meaning = clean(reference.meaning, canvas.width - left)
-            canvas.put(left, y, f" {meaning}".rjust(canvas.width - left, "┄"), "warning")
+            meanings[y] = f" {clean(reference.meaning, canvas.width - left - 1)}"
+            canvas.put(left, y, "┄" * (canvas.width - left), "warning")
             # In a low chart, a row spans so much that its tick could be far from the line's value.
             canvas.put(0, y, format_short(round(reference.reference)).rjust(_LABEL_CELLS - 1), "warning")
             canvas.put(left - 1, y, "┤", "border")
@@ -221,6 +222,8 @@ class Histogram(BarsWidget):
             if x >= free:  # in a tight chart, some labels are left out instead of cutting them all
                 label = clean(bar.label, 2 * slot) if is_tight else fit(clean(bar.label), wide, "center")
                 free = canvas.put(x, height + 1, label, "muted") + 1
+        for y, meaning in meanings.items():  # after the bars, which would hide it
+            canvas.put(canvas.width - cell_len(meaning), y, meaning, "warning")
 
     def _draw_bar(self, canvas: Canvas, bar: Bar, x: int, wide: int, height: int, top: float) -> None:
         """Draw the bands from the bottom in whole cells, and the top of the bar in eighths."""

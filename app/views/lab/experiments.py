@@ -1,11 +1,10 @@
 """The Lab's experiments with the open run, and their latest results."""
 
+from collections import Counter
 from collections.abc import Callable, Sequence
 from itertools import islice
 from statistics import fmean
 from typing import Any, Final, NamedTuple
-
-import numpy as np
 
 from app.base.commands import name_key
 from app.base.formatting import format_bytes, format_clock_seconds, join_names, name_node, plural
@@ -23,7 +22,7 @@ from app.views.lab.scoreboard import Score, describe_failed_runs, describe_noted
 from chain.lab.fault_plan import begins_fault, ends_fault
 from chain.lab.futures import PAYMENT_FACTS
 from chain.simulation.commands import Command, CutLink, CutNode, DoubleSpend, Heal, HoldMessages
-from chain.simulation.facts import compute_heads, compute_reward_shares
+from chain.simulation.facts import compute_reward_shares, get_online_heads
 from chain.simulation.world import World
 from chain.units import NEVER, SECOND, TimeUs
 
@@ -121,7 +120,7 @@ def _build_reward_bars(world: World, since_us: TimeUs, at_us: TimeUs) -> tuple[B
     if spent is not None:
         people = [spent.node] if spent.account else [spent.node, spent.victim]
     notes = {person % world.node_count: get_person_name(person) for person in people}
-    attackers = [*map(int, list_dishonest(world, at_us))]
+    attackers = sorted(map(int, {*list_dishonest(world, since_us), *list_dishonest(world, at_us)}))
     notes |= dict.fromkeys(attackers, "attacker")
     shares = sorted(earned.items(), key=lambda entry: (entry[0] not in notes, -entry[1], entry[0]))[:MAX_BARS]
     bars = []
@@ -136,7 +135,7 @@ def _build_reward_bars(world: World, since_us: TimeUs, at_us: TimeUs) -> tuple[B
 
 
 def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
-    """Return how many nodes have agreed on a head since the latest fault began."""
+    """Return how many running nodes have agreed on a head since the latest fault began."""
     faults = ((time_us, command) for time_us, command in iter_commands(world, 0, at_us) if begins_fault(command))
     if (latest := next(faults, None)) is None:
         return None
@@ -147,8 +146,7 @@ def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
     moments = _list_moments(since_us, min(at_us, 2 * end_us - since_us))
     bars = []
     for moment_us in moments:
-        _, counts = np.unique(compute_heads(world, moment_us), return_counts=True)
-        most = int(counts.max())
+        most = max(Counter(get_online_heads(world, moment_us).values()).values(), default=0)
         bars.append(Bar(f"{(moment_us - since_us) / SECOND:.0f} s", (most,), str(most)))
     others = [name_fault(world, other) for began_us, other in faults if _find_end_us(world, other, began_us) > since_us]
     text = join_sentences(
@@ -261,8 +259,8 @@ EXPERIMENTS: Final = (
         page="views.network.strikes:ask_fault",
         unit="nodes that agreed on a block",
         measure=measure_fault,
-        why="Networks fail: cables break, and computers are switched off. The bars show how many nodes had the same "
-        "latest block while the fault lasted and afterwards.",
+        why="Networks fail: cables break, and computers are switched off. The bars show how many running nodes had the "
+        "same latest block while the fault lasted and afterwards.",
     ),
     Experiment(
         title=FUTURES,

@@ -110,6 +110,9 @@ def build_entry(
     """Return a payment as a row of the figure. A cramped one has only the progress."""
     view = payment.view
     glyph, tone = STATE_MARKS[payment.state]
+    if _is_final_on_one_side(view):
+        glyph = "▲"
+        tone = "warning"
     other = describe_other(payment, holders)
     label = label or ("" if payment.memo and other.endswith(payment.memo) else payment.memo)  # "← faucet"
     if _is_deed(payment):  # the verb would leave no room for the contract's name
@@ -136,7 +139,7 @@ def build_entry(
         id=f"entry {payment.id.hex()[:16]} {payment.part}",
         label="",
         state=state,
-        status=Cell(f"{glyph} {payment.state}", tone),
+        status=Cell(f"{glyph} {_name_state(payment)}", tone),
         party=other,
         is_named=payment.other is None or holders.get(payment.other) is not None,
         what=change if payment.tokens or is_cramped else f"{change} {COIN_SYMBOL}",
@@ -174,6 +177,15 @@ def build_income_entry(income: Income, ledger: LedgerParameters, *, is_narrow: b
     )
 
 
+def _is_final_on_one_side(view: TransactionView) -> bool:
+    """Return whether a payment is final for the user's node, in a block that the main chain doesn't have."""
+    return view.state == "final" and view.block is not view.in_network.block
+
+
+def _name_state(payment: Payment) -> str:
+    return "at risk" if _is_final_on_one_side(payment.view) else payment.state
+
+
 def _is_deed(payment: Payment) -> bool:
     """Return whether the account does something other than paying, such as calling a contract."""
     return payment.is_outgoing and not payment.tokens and not payment.action.get_payments()
@@ -197,7 +209,7 @@ def name_payment(payment: Payment, holders: Holders) -> str:
 
 def describe_payment(payment: Payment, holders: Holders) -> str:
     """Return amount, counterparty and state: ``−5 → Omar: final``."""
-    return f"{name_payment(payment, holders)}: {payment.state}"
+    return f"{name_payment(payment, holders)}: {_name_state(payment)}"
 
 
 def compute_row_key(payment: Payment | Income) -> object:
@@ -272,7 +284,7 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
     to_others = {} if view.obstacle else _TO_OTHERS
     before, after = (_TO_SELLERS, {}) if is_sale else ({}, to_others)
     text = f"{before.get(payment.state, '')} {_EXPLAIN[payment.state]} {after.get(payment.state, '')}"
-    if view.state == "final" and view.block is not view.in_network.block:
+    if _is_final_on_one_side(view):
         text = "Don't rely on the payment yet: block {view.height} is {promise.final} only on your side."
     if view.block is not None:
         text = f"{text.rstrip()} {describe_difference(view, is_yours=True)}"

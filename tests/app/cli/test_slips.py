@@ -170,6 +170,8 @@ def test_every_argument_has_an_example() -> None:
         ("run quiet --set ledger.x=1", "--set: ledger.x is not a known key. Choose chain_id", 1),
         ("lab sweep quiet --vary degree=2,3", "Did you mean --vary network.degree=2,3?", 1),
         ("run quiet --fault 'partiton eurpe for 2'", "Did you mean --fault '1m partition europe for 2m'?", 1),
+        ("run quiet --fault '2m heal'", "To end a fault, give it a duration, as in 'partition europe for 2m'.", 1),
+        ("run quiet --fault '2m hallf'", "There is no fault called 'hallf'.", 1),
         ("run quiet --nodes 3 --fault '1m stop n07'", "--fault: There is no place called 'n07'", 1),
         ("run quiet --fault 5m stop", "--fault takes one value. If it contains spaces, put it in quotes", 2),
         ("run quiet 10m", "Try --until 10m", 2),

@@ -116,6 +116,15 @@ def test_a_slashing_caption_gives_the_amount() -> None:
     assert play(session, 120).endswith("must leave, and will lose about 8 of its 32 coins.")
 
 
+def test_a_collusion_that_has_ended_is_not_offered_to_be_ended() -> None:
+    session = open_run(3, "sandbox", "consensus.protocol=tendermint", "network.nodes=4")
+    session.submit(parse_fault("collude n00 n01 for 30s"))
+    play(session, 100)
+    view = build_view(session, is_presenting=False, is_taught=False)
+    assert "2 validators voted with two groups" in view.text
+    assert view.aside == "Press O to see your network before the attack."
+
+
 def test_an_attack_caption_yields_to_later_faults_and_expires() -> None:
     session = open_run(1)
     ATTACKS["double-spend"].start(session, session.simulation)

@@ -4,7 +4,7 @@ import math
 
 import pytest
 
-from app.base.models import Bar, Series
+from app.base.models import Bar, ComparedBar, Series
 from app.base.ticks import get_ticks
 from app.terminal.widgets.canvas import Canvas
 from app.terminal.widgets.charts import Histogram, LineChart
@@ -99,3 +99,12 @@ async def test_bars_are_scaled_to_the_tallest(stage) -> None:
         chart.show([Bar(label, (1,)) for label in ("<10", "20", "50", "100", "200", "500", *"abcdef")])
         await pilot.pause()
         assert app.get_lines()[-1].split() == ["tx", "<10", "50", "200", *"abcdef"]
+
+
+async def test_a_bar_does_not_hide_the_meaning_of_its_reference_line(stage) -> None:
+    meaning = "the attacker's 40 % of the hash rate"
+    chart = Histogram([ComparedBar("a", (90,), reference=40, meaning=meaning), Bar("b", (80,))])
+    chart.styles.height = "1fr"
+    app = stage(chart)
+    async with app.run_test(size=(50, 12)):
+        assert any(meaning in line for line in app.get_lines())

@@ -37,3 +37,22 @@ def test_the_cards_mark_every_colluder_and_draw_the_numbers_that_they_print():
     assert list_dishonest(run.world, run.now_us) == [0, 1, 2]
     bars = measure_fault(run.world, run.now_us).bars
     assert [sum(bar.parts) for bar in bars] == [int(bar.note) for bar in bars] != []
+
+
+@pytest.mark.parametrize(("fault", "running"), [("stop half", 3), ("stop all", 0)])
+def test_nodes_that_are_off_do_not_count_as_agreeing(fault, running):
+    settings = ["network.nodes=6", "consensus.protocol=tendermint"]
+    run = build(apply_settings(read_shipped_scenario("sandbox"), settings), 1)
+    run.run_until(SECOND)
+    run.submit(parse_fault(fault))
+    run.run_until(9 * SECOND)
+    assert {bar.parts for bar in measure_fault(run.world, run.now_us).bars} == {(running,)}
+
+
+def test_colluders_stay_marked_in_the_result_of_an_attack_that_has_ended():
+    settings = ["network.nodes=4", "consensus.protocol=tendermint"]
+    run = build(apply_settings(read_shipped_scenario("sandbox"), settings), 1)
+    run.run_until(SECOND)
+    run.submit(parse_fault("collude n00 n01 for 30s"))
+    run.run_until(40 * SECOND)
+    assert [bar.note for bar in measure_attack(run.world, run.now_us).bars].count("attacker") == 2
