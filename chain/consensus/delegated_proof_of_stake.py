@@ -11,10 +11,11 @@ irreversible once more than two thirds have built on that proposal. This takes t
 the lag of 325 blocks or more with 21 producers and 12 slots each. In BitShares, a block is irreversible once 70 % of
 the producers have built on it.
 
-Finality. Under the EOS rule, two branches cannot both become irreversible while fewer than a third of the producers are
-Byzantine, because an honest producer never confirms two blocks of one height. The fork choice prefers the highest
-irreversible block, then the longest branch. Under the BitShares rule, a producer that switches branches counts on both,
-so finality is only by depth and a partition can revert it.
+Finality. Under the EOS rule, the two sides of a partition cannot both make blocks irreversible while fewer than a third
+of the producers are Byzantine. An honest producer never confirms two blocks of one height, but it is not locked to a
+branch: partitions that keep moving producers between branches can make both irreversible. The fork choice prefers the
+highest irreversible block, then the longest branch. Under the BitShares rule, a producer that switches branches counts
+on both, so finality is only by depth and a partition can revert it.
 
 Sources: EOSIO 1.8, libraries/chain/block_header_state.cpp (``next``, ``calc_dpos_last_irreversible``,
 ``get_scheduled_producer``), plugins/producer_plugin (watermarks), fork_database.cpp (``by_lib_block_num``); BitShares,

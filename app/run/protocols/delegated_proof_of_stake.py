@@ -326,8 +326,8 @@ EOS: Final = replace(
     final=("irreversible", "irreversible"),
     texts=f"""{BITSHARES.texts}
 final: consensus/finality
-More than two thirds of the producers have seen this block proposed as irreversible. No other branch can become
-irreversible as long as fewer than a third of them are dishonest.
+More than two thirds of the producers have seen this block proposed as irreversible. One partition can't undo it as
+long as fewer than a third of them are dishonest. In rare cases, a series of partitions can.
 
 not final: consensus/finality
 The block is not irreversible yet. Two thirds of the producers must confirm it, and then two thirds must build on those

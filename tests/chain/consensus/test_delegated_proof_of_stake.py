@@ -32,7 +32,8 @@ from chain.ledger.signing import sign_transaction
 from chain.ledger.transaction import Transaction
 from chain.randomness import draw_bytes
 from chain.scenario import apply_settings, build, load_scenario
-from chain.simulation.commands import Heal, Partition, SetLag, StartNode, StopNode, SubmitTransaction
+from chain.simulation.commands import Heal, Partition, SetLag, StartNode, StartTwin, StopNode, SubmitTransaction
+from chain.simulation.facts import find_final_conflict
 from chain.simulation.report import compute_report
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, Address, NodeId, TimeUs
@@ -410,3 +411,16 @@ def test_irreversible_blocks_never_conflict_under_random_faults(
             simulation.submit(StartNode(node))
     run(simulation, 90)
     assert check_safety(simulation, top).height > top.height + 30
+
+
+def test_a_series_of_partitions_breaks_eos_finality_with_one_liar_of_four() -> None:
+    consensus = ("interval=2s", "producers=4", "approvals=3", "election_interval=10s")
+    network = ("network.nodes=7", "network.topology=complete", "network.delay_model=uniform")
+    simulation = start("classroom", *network, *(f"consensus.{value}" for value in consensus), seed=4279710873683121448)
+    run(simulation, 1).submit(StartTwin(node=1, other=3))
+    groups = {2: (1, 2), 8: (0, 2, 3, 4, 5), 14: (0, 1, 5, 6), 20.21: (0, 2, 3, 4), 26: (0, 1, 4, 5)}
+    for second, group in groups.items():
+        simulation.run_until(TimeUs(round(second * SECOND) + 1))  # before that slot's block arrives
+        simulation.submit(Partition((group,)))
+    run(simulation, 4)
+    assert find_final_conflict(simulation.world, simulation.now_us, [0, 2]) is not None
