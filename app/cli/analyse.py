@@ -69,9 +69,9 @@ class AnalysisReport(NamedTuple):
     "--metric", "names", multiple=True, metavar="NAME", help="Show only this metric, by name or id. May be repeated."
 )
 @click.option("--weights", "file", metavar="FILE", help="TOML file with your own weights for the grades.")
-@click.option("--signal", "basis", metavar="NAME", help="Metric to compute the signals from [default: price].")
+@click.option("--signal", "basis", metavar="NAME", help="Metric used to compute the signals [default: price].")
 @click.option("--address", metavar="ADDRESS", help="Show the portfolio of an address or of an account in your wallet.")
-@click.option("--node", type=int, metavar="N", help="Node to diagnose from [default: the last running one].")
+@click.option("--node", type=int, metavar="N", help="Node to run the diagnosis from [default: the last running node].")
 @json_option
 @click.option("--csv", "as_csv", is_flag=True, help="Print CSV.")
 @scenario_options

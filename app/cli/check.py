@@ -25,7 +25,9 @@ EXAMPLE = (
 
 @cli.command("check", epilog=EXAMPLE)
 @click.option("--quick", is_flag=True, help="Run fewer, shorter checks, in less than a minute.")
-@click.option("--only", multiple=True, metavar="NAME", help="Run only checks with NAME in the name. May be repeated.")
+@click.option(
+    "--only", multiple=True, metavar="NAME", help="Run only checks whose names contain NAME. May be repeated."
+)
 @click.option(
     "--chaos",
     type=click.IntRange(min=1),

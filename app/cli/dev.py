@@ -226,7 +226,7 @@ async def _serve(server: "Server", service: "Service", listeners: list["socket"]
     "--blockTime",
     type=click.FloatRange(0.001, 10**6),
     metavar="SECONDS",
-    help="Mine at this interval, instead of for each transaction.",
+    help="Mine at this interval, instead of after each transaction.",
 )
 @click.option("--no-mining", "--no-mine", is_flag=True, help="Mine only on request, as with evm_mine.")
 @click.option(
@@ -322,7 +322,10 @@ def dev(
         if (flags.no_mining or flags.block_time) and not service.is_by_hand:
             raise click.UsageError("--no-mining and --block-time need a scenario whose blocks are mined on request")
         if not all(ip_address(address).is_loopback for address in hosts):
-            note("Other machines can reach this chain. They need no token to change it or sign with its accounts.")
+            note(
+                "Other machines can reach this chain. They can change it or sign with its accounts without an access "
+                "token."
+            )
         own_names = _list_names(hosts)
         api = build_api(host, access, {*LOOPBACK, *own_names, *map(str.lower, names)}, is_dev=True, service=service)
         server = Server(api, is_dev=True)

@@ -24,13 +24,15 @@ from app.views.explorer.inspector.rules import Rules
 from app.views.explorer.inspector.transactions import RealTransaction
 from chain.schema import suggest
 
-EPILOG: Final = f"Instead of data, name an example: {', '.join((GENESIS, *EXAMPLES))}."
+EPILOG: Final = f"Instead of providing data, name an example: {', '.join((GENESIS, *EXAMPLES))}."
 
 
 @cli.command("inspect", epilog=EPILOG)
 @click.argument("data", metavar="FILE_OR_HEX")
 @click.option("--spent", multiple=True, metavar="FILE_OR_HEX", help="A transaction or block whose outputs it spends.")
-@click.option("--esplora", metavar="URL", help="Server to fetch from, by height, hash or 'latest'. Data is verified.")
+@click.option(
+    "--esplora", metavar="URL", help="Server from which to fetch data by height, hash or 'latest'. Data is verified."
+)
 @click.option(
     "--network", type=click.Choice(NETWORKS), help="Validate Bitcoin data against this network, instead of guessing."
 )

@@ -37,7 +37,7 @@ def lesson() -> None:
 
 
 @lesson.command("list", short_help="List the lessons.")
-@click.option("--units", "lists_units", is_flag=True, help="List the names that stand for several lessons.")
+@click.option("--units", "lists_units", is_flag=True, help="List the names that refer to groups of lessons.")
 @json_option
 def list_lessons(lists_units: bool, as_json: bool) -> None:
     """List the lessons of the course, then your own."""
@@ -175,7 +175,7 @@ def draft_lesson(save: str) -> None:
     note(f"Written to {path}. To play it, run: {name_program()} lesson start {path.stem}")
 
 
-@lesson.command("assign", short_help="Assign lessons with a link for the class or for each student.")
+@lesson.command("assign", short_help="Assign lessons using one link for the class or one per student.")
 @click.argument("names", nargs=-1, required=True, shell_complete=offer("lesson"))
 @click.option(
     "--class",
@@ -188,7 +188,9 @@ def draft_lesson(save: str) -> None:
     metavar="URL",
     help="Address of the published browser version, for links [default: CHAINROOM_SITE].",
 )
-@click.option("--csv", "target", type=click.Path(path_type=Path), help="File for the class list with the links.")
+@click.option(
+    "--csv", "target", type=click.Path(path_type=Path), help="Output file for the class list with links added."
+)
 @code_option
 @resit_option
 @encoding_option
@@ -318,7 +320,7 @@ def _write_list(target: Path, content: bytes, force: bool) -> None:
     "budgets",
     default=1,
     type=click.IntRange(min=1),
-    help="Multiply the computation limit for grading. Raise it for hand-ins with long idle periods.",
+    help="Multiplier for the computation limit used in grading. Raise it for hand-ins with long idle periods.",
 )
 @encoding_option
 @force_option
@@ -355,7 +357,7 @@ def grade_homework(
     is_asked = click.get_current_context().get_parameter_source("target") is ParameterSource.COMMANDLINE
     for path in (target if is_asked else None, marks):
         if path is not None and path.exists() and not force:
-            raise ExistingFile(f"{path} already exists. Use another name, or --force to overwrite it.")
+            raise ExistingFile(f"{path} already exists. Use another name, or add --force to overwrite the file.")
     known = read_list(students, encoding) if students else None
     for text in known.notes if known else ():
         note(text)

@@ -117,9 +117,7 @@ class Handout:
         else:
             print_table([[key.upper() for key in keys], *([row[key] for key in keys] for row in rows)], wraps=False)
         if not self.address:
-            note(
-                "For links that work without installing anything, give the address of the browser version with --site."
-            )
+            note("For links that require no installation, give the address of the browser version with --site.")
         elif re.match(r"https?://(localhost|127\.|\[::1\])", self.address):
             note("These links work only on this computer. For students, use an address that their devices can reach.")
         if not self._site and name_program() != "chainroom":

@@ -23,7 +23,7 @@ from app.views.lab.batches import iter_results
 from chain.rules_version import RULES_VERSION
 
 REWORDED: Final = (
-    "The words that figure_has or caption look for may have changed. Use tagged, which doesn't depend on wording."
+    "The words that figure_has or caption looks for may have changed. Use tagged, which doesn't depend on wording."
 )
 
 
@@ -31,7 +31,7 @@ def check(lesson: Lesson, seed_count: int, *, lists_outcomes: bool) -> None:
     """Print what a lesson's solutions and claims lead to. Raises ClickException if it is faulty."""
     version = choose_rules(lesson)
     if lesson.rules is None and version < RULES_VERSION:
-        note(f"This lesson was written for an earlier release, so it follows rules version {version}.")
+        note(f"This lesson was written for an earlier release, so it follows version {version} of the rules.")
     with show_preparing() as report:
         own = Examination(lesson, lesson.seed, report)
     seeds = list_seeds(lesson, seed_count)

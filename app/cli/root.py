@@ -29,7 +29,7 @@ SECTIONS: dict[str, dict[str, tuple[str, ...]]] = {
         "lesson": ("lesson", "Take lessons; assign, grade and write them."),
         "serve": ("serve", "Serve a run over HTTP; add --class for a class.", "scenario save"),
         "join": ("join", "Run a node in a class."),
-        "watch": ("play", "Mirror a running chainroom for an audience."),
+        "watch": ("play", "Mirror a running chainroom session for an audience."),
     },
     "Experiment": {
         "run": ("run", "Run a scenario without the interface.", "scenario"),

@@ -121,7 +121,7 @@ def check_is_free(name: str) -> None:
     saves = open_saves()
     if not saves.is_free(check_name(name)):
         path = saves.get_entry(name).path
-        raise ExistingFile(f"{path} already exists. Use another name, or --force to overwrite it.")
+        raise ExistingFile(f"{path} already exists. Use another name, or add --force to overwrite the file.")
 
 
 def _describe_energy(report: dict[str, Any]) -> str:

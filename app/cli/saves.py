@@ -226,7 +226,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
 @click.option(
     "--network",
     type=click.Choice(["here", "file"]),
-    help="Which copy's coins and payments to keep if a class has changed both on this computer and in the file. "
+    help="Which copy's coins and payments to keep if both the local and imported copies of a class have changed. "
     "Students and answers are always merged. [default: here]",
 )
 @password_options
@@ -259,7 +259,7 @@ def import_save(source: Path, name: str | None, network: "Side | None", password
     if imported is not None and imported.has_choice:
         again = ("saves", "import", str(source), "--name", name, "--force", "--network", "file")
         note(
-            f"Both copies of the class {imported.record.title} have changed. Their students and answers are merged, "
+            f"Both copies of the class {imported.record.title} have changed. Their students and answers were merged, "
             "but this computer's coins and payments were kept. To use the ones in the file instead, run: "
             f"{name_with_saves(found, *again)}"
         )
@@ -267,7 +267,7 @@ def import_save(source: Path, name: str | None, network: "Side | None", password
     advice = f"To continue the class, run: {name_serve(found, '--class', *which)}"
     if has_keys:
         print_text(advice)
-        print_text("Students join again with their “code to rejoin”, shown on your page.")
+        print_text("Students can return using their “code to rejoin”, shown on your page.")
     elif imported is not None:
         note(advice)
 

@@ -31,7 +31,7 @@ consensus_option = click.option(
     cls=_ShortOption,
     metavar="NAME|FILE",
     type=click.Path(),
-    help="Consensus protocol, such as raft or proof-of-stake, or a Python file with your own.",
+    help="Consensus protocol, such as raft or proof-of-stake, or your own in a Python file.",
 )
 nodes_option = click.option(
     "--nodes", cls=_ShortOption, type=click.IntRange(min=1), metavar="N", help="Number of nodes."
@@ -90,6 +90,6 @@ protocol_file_option = click.option(
     type=click.Path(),
     expose_value=False,
     callback=_load_protocol_file,
-    help="Python file for the saved run's protocol, if you wrote it.",
+    help="Python file for the saved run's protocol, if it is your own.",
 )
 """For commands that open only saved runs."""

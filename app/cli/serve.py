@@ -222,8 +222,10 @@ async def serve_until_signal(
 )
 @click.option("--certificate", "ssl_certfile", type=FILE, metavar="FILE", help="Certificate for HTTPS; needs --key.")
 @click.option("--key", "ssl_keyfile", type=FILE, metavar="FILE", help="Key of the certificate.")
-@click.option("--class", "is_class", is_flag=True, help="Let a class join from other machines with a code.")
-@click.option("--new", "is_new", is_flag=True, help="With --class: start a new class. The previous one stays saved.")
+@click.option("--class", "is_class", is_flag=True, help="Let a class use a code to join from other machines.")
+@click.option(
+    "--new", "is_new", is_flag=True, help="With --class: start a new class. The previous class remains saved."
+)
 @click.option(
     "--resume", "class_id", default="", metavar="ID", help="With --class: continue the class with this id or name."
 )

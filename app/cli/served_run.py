@@ -143,7 +143,7 @@ def _find_dev_chain(saves: Saves) -> SaveDocument | None:
             if entry.name != LAST:
                 note(f"Another run has been opened since then, so the development chain continues from “{entry.name}”.")
             return document
-    note("No development chain is saved, so the last run continues.")
+    note("There is no saved development chain, so the last run is resumed.")
     return None
 
 
@@ -184,15 +184,15 @@ def _open_class(request: ServeRequest, saves: Saves, wanted: Scenario, on_progre
     world = session.simulation.world
     if earlier is not None and earlier.document["scenario"]["network"]["nodes"] < world.node_count:
         note(
-            f"The class now has {plural(world.node_count, 'node')}. Its payments were repeated on "
-            "the larger network, where other nodes found the blocks. Rewards, and payments from them, may now differ."
+            f"The class now has {plural(world.node_count, 'node')}. Its payments were replayed on the larger network, "
+            "where different nodes found the blocks. Rewards, and payments funded by them, may now differ."
         )
         if name := _keep(saves, earlier.document, "The smaller network"):
             note(f"The smaller network is saved as “{name}”.")
     elif earlier is not None and 0 < earlier.document["scenario"].get("seats", 0) < world.seat_count:
         note(
-            f"The class now has room for {world.seat_count}. When the lesson ends, its payments will be repeated on a "
-            "larger network. Rewards, and payments from them, may then differ."
+            f"The class now has room for {world.seat_count}. When the lesson ends, its payments will be replayed on a "
+            "larger network. Rewards, and payments funded by them, may then differ."
         )
     return session
 

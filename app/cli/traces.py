@@ -26,7 +26,9 @@ def trace_options(command: Callable[..., Any]) -> Callable[..., Any]:
         is_flag=True,
         help="Print each handler call instead. If the run fails, print only the calls that led to the failure.",
     )
-    since = click.option("--since", metavar="SPAN", help="Print every call from this time on, such as 0s or 90s.")
+    since = click.option(
+        "--since", metavar="SPAN", help="Print every call made at or after this time, such as 0s or 90s."
+    )
     return trace(since(command))
 
 
@@ -54,8 +56,8 @@ def _check_is_traceable(run: Simulation) -> None:
     """Raise ClickException unless a run has a trace."""
     if not can_trace(run.world):
         raise click.ClickException(
-            f"Only Tendermint, Raft and protocol files have a trace, on up to {MAX_NODES} nodes. "
-            f"This run has {run.world.consensus.name} on {plural(run.world.node_count, 'node')}."
+            f"Traces are available only for Tendermint, Raft and protocol files, with up to {MAX_NODES} nodes. This "
+            f"run uses {run.world.consensus.name} on {plural(run.world.node_count, 'node')}."
         )
 
 

@@ -143,7 +143,7 @@ class Autosave:
                 self.unsaved.remove(future)
         problem = await self._save(keep_run)
         if problem and not self._journal.is_behind:
-            problem += " The run will be recovered from its journal at the next start."
+            problem += " The run will be recovered from its journal when chainroom next starts."
         for future in self._list_captioned():
             try:
                 await run_beside(keep_captions, self._app.saves, future)

@@ -44,8 +44,8 @@ GOING_BACK = "“Go back” takes it to the run that you had open instead, witho
 LATER_ROWS = 4
 OTHER_CLASS = "This run belongs to another class. The class that you are serving is on hold in its own network."
 OTHER_BLOCKS = (
-    "The class gets a copy of this run with more nodes. Its blocks are different, so the captions may not fit. "
-    "To show the captions, present the original."
+    "The class gets a copy of this run with more nodes. The copy's blocks are different, so the captions may not "
+    "match. To show the captions, present the original."
 )
 
 

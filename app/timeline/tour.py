@@ -211,7 +211,7 @@ class _Reader:
             return self._await_lead(view)
         paid_in = TransactionViews(self.world, TimeUs(cut.until_us), self.node).get(view.submission).block
         if paid_in is None or paid_in is TransactionViews(self.world, self.at_us).get(view.submission).block:
-            return self._offer_race("The network healed too early to undo your payment.", view.id)
+            return self._offer_race("The network healed too early for your payment to be undone.", view.id)
         if view.block is paid_in:
             return Scene(Step.AWAIT_REORG, "The links are restored. Now one chain has to give way.", payment=view.id)
         undone = f"Block #{paid_in.height}′ went stale, which undid your payment."

@@ -137,7 +137,7 @@ class TokenList:
         allowed = " and ".join(power.description for power in powers)
         accounts = "account" if activity == 1 else "accounts"
         sentences = {
-            "sale": _describe_sale(loss) if liquidity else "There is no pool to sell it to.",
+            "sale": _describe_sale(loss) if liquidity else "There is no pool in which to sell it.",
             "liquidity": pooled if liquidity else "No pool trades it for dollars.",
             "concentration": f"The largest holder has {concentration:.0f} % of the tokens outside pools.",
             "activity": f"{activity} {accounts} sent or received it in the last {ACTIVITY_MINUTES} minutes.",
@@ -219,10 +219,10 @@ class TokenList:
 
 def _describe_sale(loss: float) -> str:
     if loss >= 100:
-        return "A trial sale paid nothing, so holders can't sell it."
+        return "A trial sale returned nothing, so holders can't sell the token."
     if loss >= 0.5:
-        return f"Trial sales paid {loss:.0f} % less than the pool quoted."
-    return "Trial sales paid what the pool quoted."
+        return f"Trial sales returned {loss:.0f} % less than the pool quoted."
+    return "Trial sales returned the amount that the pool quoted."
 
 
 def rate_tokens(view: BlockWindow) -> list[TokenRating]:

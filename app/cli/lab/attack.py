@@ -236,7 +236,9 @@ def _print_selfish_mining(
     short_help="Trace payments to the nodes that sent them.",
     epilog="Example: chainroom lab attack who-paid --spies 0.2 --dandelion",
 )
-@click.option("--spies", type=click.FloatRange(0, 1), default=0.1, show_default=True, help="Share of nodes that spy.")
+@click.option(
+    "--spies", type=click.FloatRange(0, 1), default=0.1, show_default=True, help="Share of nodes that are spies."
+)
 @click.option("--dandelion", is_flag=True, help="Hide the origin of payments with Dandelion++.")
 @click.option("--payments", type=click.IntRange(1), default=5_000, show_default=True, help="Number of payments.")
 @seed_option

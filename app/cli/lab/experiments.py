@@ -84,7 +84,9 @@ further_protocol_option = click.option(
 @click.argument("scenario", shell_complete=offer("scenario"))
 @click.option("--consensus", "listed", required=True, metavar="A,B,C", help="Protocols to compare: names or .py files.")
 @seed_option
-@click.option("--until", metavar="SPAN", default="1h", show_default=True, help="Virtual time to run each protocol.")
+@click.option(
+    "--until", metavar="SPAN", default="1h", show_default=True, help="Virtual time for which each protocol runs."
+)
 @partial(scenario_options, protocol_option=further_protocol_option)
 @json_option
 def compare_protocols(
@@ -99,7 +101,10 @@ def compare_protocols(
     comparison = Comparison(described, protocols, seed, TimeUs(parse_span(until)))
     runs = comparison.list_scenarios()
     note_idle_keys(settings, described, runs)
-    legend = [f"Each run lasted {Span(comparison.until_us)}. Waits are mean / median, excluding pending payments."]
+    legend = [
+        f"Each run lasted {Span(comparison.until_us)}. Waiting times are shown as mean / median, excluding pending "
+        "payments."
+    ]
     if scenario in list_scenarios() and not settings and not _is_given("until"):  # the user has made no mistake
         legend += list_caveats(runs, comparison.until_us)
     else:

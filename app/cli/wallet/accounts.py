@@ -113,8 +113,8 @@ def _delete_wallet(keystore: Keystore, name: str, *, is_confirmed: bool) -> None
     if not is_confirmed:
         allowed = f"--yes, once the recovery phrase of “{name_wallet(entries, entry)}” is on paper; nothing was deleted"
         sentence = (
-            f"Nothing was deleted. Make sure that you have the recovery phrase of “{name_wallet(entries, entry)}” "
-            "on paper, then add --yes to confirm."
+            "Nothing was deleted. Make sure that you have written down the recovery phrase for "
+            f"“{name_wallet(entries, entry)}”, then add --yes to confirm."
         )
         raise InvalidInput("confirmation", "none", allowed, sentence=sentence)
     erase_wallet(keystore, entry)
@@ -194,7 +194,7 @@ def show_address(
 
 @wallet.command("sign")
 @click.argument("message")
-@account_option(help="Account that signs, by number or label.")
+@account_option(help="Account to sign with, by number or label.")
 @password_options
 def sign_text(message: str, account: str | None, password: PasswordSource) -> None:
     """Sign MESSAGE (- for standard input) and print the signed text.

@@ -73,7 +73,9 @@ _ENTROPY = dict(zip(map(str, WORD_COUNTS), ENTROPY_BYTES, strict=True))
     help="Language of the words. Russian and Turkish are for restoring only, as BIP-39 has no lists for them.",
 )
 @click.option("--label", default="Main", show_default=True, help="Name of the first account.")
-@click.option("--name", default="", help="Name of the wallet. With a name, it is added to existing wallets.")
+@click.option(
+    "--name", default="", help="Name of the wallet. If you give it a name, it is added alongside existing wallets."
+)
 @click.option("--show-words", is_flag=True, help="Print the words on standard output.")
 @password_options
 @passphrase_options

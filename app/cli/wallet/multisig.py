@@ -86,7 +86,9 @@ def _write_proposal(proposal: MultisigProposal, target: Path) -> None:
 @click.option(
     "--threshold", type=click.IntRange(min=1), default=1, show_default=True, help="Number of signatures needed."
 )
-@click.option("--not-before", default="0s", metavar="SPAN", help="Virtual time until which it is locked: 2h, 02:00:00.")
+@click.option(
+    "--not-before", default="0s", metavar="SPAN", help="Virtual time at which the account unlocks: 2h, 02:00:00."
+)
 @json_option
 def _create(label: str, keys: tuple[str, ...], threshold: int, not_before: str, as_json: bool) -> None:
     """Add the account LABEL. Its payments need signatures from THRESHOLD of its keys. Needs no password.

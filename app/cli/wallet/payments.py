@@ -181,7 +181,7 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
 @click.option("--faucet", is_flag=True, help="Pay from the faucet instead. Needs no password.")
 @click.option("--memo", default="", help="Public note. With --many, it is used for lines that have no memo.")
 @click.option("--tip", type=click.IntRange(0, 10**9), default=NORMAL_TIP, help="Tip in units per gas.")
-@click.option("--at", "moment", metavar="WHEN", help=f"Continue the run until this moment first: {MOMENTS}.")
+@click.option("--at", "moment", metavar="WHEN", help=f"First continue the run until this moment: {MOMENTS}.")
 @password_options
 @json_option
 def send_coins(

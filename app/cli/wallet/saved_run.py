@@ -171,6 +171,11 @@ def go_on_options(function: Callable[..., Any]) -> Callable[..., Any]:
         "--save", "save_as", metavar="NAME", help="Save the result under this name [default: replace the run]"
     )
     span = click.option(
-        "--for", "span", default="2m", show_default=True, metavar="SPAN", help="Virtual time to continue the run."
+        "--for",
+        "span",
+        default="2m",
+        show_default=True,
+        metavar="SPAN",
+        help="How long to continue the run, in virtual time.",
     )
     return run_options(span(save_as(function)))

@@ -42,7 +42,7 @@ _SENTENCES: Final = {
         "On everyone else's chain, the {coins} coins are gone."
     ),
     PurchasePhase.SURVIVED_ECLIPSE: (
-        "{Thief} was unlucky: the chain with the payment became the longest. {Victim} keeps the {coins} coins."
+        "{Thief} was unlucky: the chain containing the payment became the longest. {Victim} keeps the {coins} coins."
     ),
     PurchasePhase.GIVEN_UP: (
         "{Thief} is far behind and gives up. {Victim} keeps the {coins} coins. In theory, {chance:.3g} % of attempts "

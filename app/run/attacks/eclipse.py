@@ -62,7 +62,7 @@ def _is_suitable(world: World, victim: int) -> bool:
 ATTACK: Final = Attack(
     name="eclipse",
     title="Surround a merchant",
-    summary="In an eclipse attack, a miner isolates a merchant and pays them on a fake chain.",
+    summary="In an eclipse attack, a miner isolates a merchant and pays the merchant on a fake chain.",
     scenario="attack-eclipse",
     defence="the merchant's node keeps one honest peer",
     earlier_defence=f"the merchant waits for {EARLIER_BLOCKS} confirmations, and the eclipse ends sooner",

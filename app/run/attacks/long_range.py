@@ -61,7 +61,7 @@ def _describe_newcomer(world: World, command: c.LongRange, fault: ActiveFault, a
     others = sum(node != newcomer for node in strays)
     stayed = f"So do {others} other nodes." if others else "Nodes that stayed online ignore it."
     if newcomer in strays:
-        text = f"The attacker forged a history with the old keys. The newcomer {name} mistakes it for the real one."
+        text = f"The attacker used the old keys to forge a history. The newcomer {name} mistakes it for the real one."
         text += f" {stayed}"
         return AttackStatus(text, has_succeeded=True)
     checkpoint = " and checks it against its trusted checkpoint" if command.checkpoint else ""
@@ -92,7 +92,7 @@ def _describe_producers(world: World, fault: ActiveFault, at_us: TimeUs) -> Atta
 ATTACK: Final = Attack(
     name="old-keys",
     title="Rewrite history",
-    summary="An attacker forges a history with former validators' keys.",
+    summary="An attacker uses former validators' keys to forge a history.",
     scenario="attack-long-range",
     defence="under Tendermint, the newcomer trusts a recent checkpoint",
     begins="old-keys",

@@ -175,7 +175,7 @@ def _update_record(saves: Saves, class_id: str, states: Sequence[_Carried], open
     record = _merge_states(stored, states, opened_s)
     write_record(saves, record)
     if stored is None and (added := len(record.rounds) - len(latest.record.rounds)):
-        saves.on_notice(f"Recovered {plural(added, 'question')} of the class {record.title} from its older saves.")
+        saves.on_notice(f"Recovered {plural(added, 'question')} for the class {record.title} from its older saves.")
 
 
 def _iter_saved(

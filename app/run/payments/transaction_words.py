@@ -207,7 +207,7 @@ def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str
     if own.block is network.block:
         if own.side is not None:
             return "Nodes on the other side don't have this block."
-        return "It is already final for other nodes." if network.standing == "final" != own.standing else ""
+        return "Other nodes already consider it final." if network.standing == "final" != own.standing else ""
     if own.block is None:
         return f"The main chain has it in block {network.height}, but {node}'s chain doesn't."
     if network.block is not None:

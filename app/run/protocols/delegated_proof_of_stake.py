@@ -275,7 +275,7 @@ BITSHARES: Final = Presentation(
     role="candidate",
     producer="producer",
     seal="signed by the scheduled producer",
-    joining="The faucet stakes for {name} from the next vote count.",
+    joining="The faucet adds stake for {name}, starting at the next vote count.",
     leaving="{name} gets its stake back at the next vote count.",
     unpunished="there is no penalty unless voters elect others.",
     describe_weight=lambda record: (
@@ -313,8 +313,8 @@ irreversible: consensus/finality
 still undo it.
 
 elected: dpos/producer
-Accounts with stake approve candidates. The candidates approved by the most stake produce the blocks. Under EOS rules, a
-vote that would reduce the number of producers has no effect.
+Accounts with stake approve candidates. The candidates with the most stake behind them produce the blocks. Under EOS
+rules, a vote that would reduce the number of producers has no effect.
 
 members: dpos/producer
 An elected producer keeps its seat until the votes change, however many slots it misses.
@@ -338,8 +338,8 @@ Each block states how many earlier blocks its producer confirms. A block confirm
 producers is proposed as irreversible. Once more than two thirds have seen that proposal, the block is irreversible.
 
 proposed: dpos/double-confirm
-More than two thirds of the producers have confirmed this block. It becomes irreversible once the same number have built
-on that proposal. No producer confirms two blocks at the same height.
+More than two thirds of the producers have confirmed this block. It becomes irreversible once as many producers have
+built on that proposal. No producer confirms two blocks at the same height.
 """,
 )
 PRESENTATION: Final = replace(EOS, choose=lambda rules: EOS if rules.is_eos else BITSHARES)

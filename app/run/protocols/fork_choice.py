@@ -43,5 +43,5 @@ def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
         )
         if known_us > at_us:
             numbers += (("reaches this node in", format_span(known_us - at_us)),)
-        text += " This node is still waiting for the block that others follow, or for the votes for it."
+        text += " This node is still waiting for the block that others follow, or for that block's votes."
     return Explanation(f"{name} follows {name_block(world, head, at_us)}", "consensus/fork-choice", numbers, text)

@@ -90,12 +90,12 @@ A block becomes final once enough blocks have been built on it. Each new block m
 
 step: ghost/difficulty
 A block's difficulty depends on its parent's difficulty and the time between the two blocks. It rises by 1/2048 if the
-block arrives quickly, and falls by the same amount for each further time step. If the parent has uncles, it rises by
-one more step, so that stale blocks do not make mining easier.
+block arrives quickly, and falls by the same amount for each further time step. If the parent has uncles, the difficulty
+rises by one more step, so that stale blocks do not make mining easier.
 
 uncles: ghost/uncle-generation
 A block can include up to two stale blocks as uncles. Each uncle must be 1 to 6 generations older, and the child of an
-ancestor. An uncle's miner gets (8 − k)/8 of the subsidy after k generations. The miner that includes the uncle gets
+ancestor. The miner of an uncle k generations old gets (8 − k)/8 of the subsidy. The miner that includes the uncle gets
 1/32.
 
 total work: consensus/fork-choice

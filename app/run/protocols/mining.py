@@ -29,7 +29,7 @@ expected wait stays the same. This wait is the expected number of hashes divided
 
 difficulty: proof-of-work/bits
 How many hashes it takes on average to find a block. 1 TH is a million million hashes, and 1 PH is 1000 TH.
-The protocol sets this number, not the miner, so a block that claims a different difficulty is invalid.
+The protocol, not the miner, sets this number, so a block that claims a different difficulty is invalid.
 
 hash rate: proof-of-work/target
 The combined hash rate of all running miners.

@@ -185,7 +185,7 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """What a light client can verify from a header alone."""
     nonce: str = "unused here"
     """Purpose of a header's nonce."""
-    joining: str = "The faucet stakes for {name}."
+    joining: str = "The faucet adds stake for {name}."
     leaving: str = "{name} gets its stake back."
     """Effects of a deposit and of an exit."""
     unpunished: str = ""

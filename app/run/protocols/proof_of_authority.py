@@ -281,7 +281,7 @@ AURA: Final = Presentation(
     wording=Wording(made="sealed", turn=("in turn",), progress=("in turn",)),
     suits=(
         "private networks",
-        "It suits test networks and companies that know each other. A few named signers make the blocks.",
+        "It suits test networks and groups of companies that know each other. A few named signers make the blocks.",
     ),
     summary="Aura",
     role="signer",
@@ -306,7 +306,7 @@ not final: consensus/finality
 The block becomes final once enough signers have built on it.
 
 score: aura/score
-Each block adds 2^128 − 1 to the score of its branch, minus the number of empty steps before it. As a result, the
+Each block adds 2^128 − 1, minus the number of empty steps before it, to the score of its branch. As a result, the
 longest branch wins.
 
 built on: consensus/finality
@@ -334,10 +334,10 @@ A node builds on the known branch with the highest total difficulty. In a tie, t
 one whose last signer was in turn most recently, then the one with the smaller hash.
 
 proposer: clique/signer
-The signers take turns by block height. If the signer in turn is offline, another one signs after a random delay.
+The signers take turns by block height. If the in-turn signer is offline, another one signs after a random delay.
 
 in turn: clique/difficulty
-The signer in turn can sign as soon as the period is over, with difficulty 2. The others wait for a short random delay
+The in-turn signer can sign with difficulty 2 as soon as the period is over. The others wait for a short random delay
 and sign with difficulty 1. This keeps the chain going if a signer is offline, and gives more weight to blocks signed in
 turn.
 
@@ -349,8 +349,8 @@ A signer can sign only one of any floor(N/2) + 1 consecutive blocks, so a minori
 
 votes: clique/vote
 A signer votes in the blocks it signs. The beneficiary field identifies the candidate, and the nonce says whether to add
-or drop it. A vote passes with more than half of the signers and takes effect in the next block. On the Consensus page,
-select a node and press {name_key("consensus.change")} to start a vote.
+or drop it. A vote passes once more than half of the signers support it, and takes effect in the next block. On the
+Consensus page, select a node and press {name_key("consensus.change")} to start a vote.
 
 checkpoint: clique/checkpoint-signers
 At regular intervals, a block lists all signers and clears the pending votes, so that a node can sync from there

@@ -389,8 +389,8 @@ Starting at the justified checkpoint, a node repeatedly selects the child with t
 the latest vote of each validator. A block that arrives on time in its slot gets a boost.
 
 proposer: proof-of-stake/proposer
-Each slot's proposer is drawn at random, weighted by stake. Every proposer adds to the randomness (RANDAO). It can't
-choose its contribution, but it can bias the draw by withholding its block and giving up the reward.
+Each slot's proposer is drawn at random, weighted by stake. Every proposer adds to the randomness (RANDAO). A proposer
+can't choose its contribution, but can bias the draw by withholding its block and giving up the reward.
 
 final: consensus/finality
 Two thirds of the stake voted for it twice in a row. To undo the block, a third of all stake must sign conflicting votes
@@ -398,7 +398,7 @@ and be slashed. The exception is a partition that outlasts the inactivity leak: 
 slashing.
 
 not final: consensus/finality
-To make it final, two thirds of the stake must justify its checkpoint and then the next one.
+To make the block final, two thirds of the stake must justify its checkpoint and then the next one.
 
 slot: proof-of-stake/slot
 Time is divided into slots. In each slot, one validator can propose a block and a committee votes. In each epoch, every
@@ -424,9 +424,9 @@ queue: proof-of-stake/exit
 Only a few validators can enter or leave per epoch, so that the set changes slowly. The others wait in a queue.
 
 slashed: proof-of-stake/slashing
-A validator is slashed for proposing twice in a slot, voting twice for an epoch, or surrounding one of its own votes, as
-soon as a block includes both signatures. The validator pays one penalty immediately and another in proportion to the
-stake slashed around that time, and is removed.
+A validator is slashed for proposing twice in a slot, voting twice for an epoch, or casting a vote that surrounds
+another of its own, as soon as a block includes both signatures. The validator is removed, and pays one penalty
+immediately and another in proportion to the stake slashed around that time.
 
 members: proof-of-stake/exit
 A validator's weight is its effective balance. A validator earns rewards by voting on time for the correct source,

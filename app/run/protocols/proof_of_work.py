@@ -92,15 +92,15 @@ six blocks, a miner with a tenth of the computing power succeeds once in 1700 at
 
 not final: consensus/finality
 A block becomes final once enough blocks have been built on it. Each new block makes it harder to undo. In Bitcoin, a
-block takes about ten minutes, so many shops wait for one block for small amounts and six for large ones.
+block takes about ten minutes, so many shops wait one block for small amounts and six for large ones.
 
 target: proof-of-work/target
-Read as a number, a block's hash must not exceed the target, so it has at least as many leading zeros. To save time, the
-simulator searches for the nonce with an easier target; the waiting times are unaffected.
+Read as a number, a block's hash must not exceed the target, so it has at least as many leading zeros as the target. To
+save time, the simulator searches for the nonce with an easier target; the waiting times are unaffected.
 
 retarget: proof-of-work/bits
-After a set number of blocks, the target is adjusted by up to a factor of four, based on how long they took. This keeps
-blocks coming at a steady pace. Blocks mined on request take no work and don't raise the difficulty.
+After a set number of blocks, the target is adjusted by up to a factor of four, based on how long those blocks took.
+This keeps blocks coming at a steady pace. Blocks mined on request take no work and don't raise the difficulty.
 
 no retarget: proof-of-work/bits
 The difficulty never changes in this scenario.

@@ -222,11 +222,11 @@ head: consensus/fork-choice
 A node builds on the last committed entry of the leader's log. Entries that are not committed do not count.
 
 proposer: raft/leader
-The leader proposes every block, until a majority elects another one.
+The leader proposes every block until a majority elects a new leader.
 
 final: consensus/finality
-A majority stored this entry or a later one during the term in which it was written, so crashes can't undo it. Raft does
-not tolerate Byzantine faults: one dishonest leader could undo the entry.
+A majority stored this entry or a later one during that entry's own term, so crashes can't undo this one. Raft does not
+tolerate Byzantine faults: one dishonest leader could undo the entry.
 
 not final: consensus/finality
 This entry is not committed yet. A majority must first store it, or a later entry, during the term in which that entry
@@ -246,7 +246,7 @@ dishonest members.
 
 election: raft/term
 A follower waits for a random time of one to two election timeouts, so two followers rarely start an election together.
-A member votes once per term, and only for a log that is at least as up to date as its own.
+A member votes once per term, and only for a candidate whose log is at least as up to date as its own.
 
 members: raft/leader
 The leader tracks each member's match index, which shows how far that member's log agrees with its own. An entry from

@@ -171,7 +171,8 @@ head: consensus/fork-choice
 Starting at its last accepted block, a node follows the child that its polls favour, or else the one it saw first.
 
 proposer: snowman/proposer
-Each time window belongs to one validator, drawn by stake. If that validator proposes no block, the next one can.
+Each time window belongs to one validator, drawn in proportion to stake. If that validator proposes no block, the next
+one can.
 
 final: consensus/finality
 Nodes never revert an accepted block. As long as few validators are dishonest, it is improbable, but not impossible,
@@ -181,14 +182,14 @@ not final: consensus/finality
 The block is preferred, but won't be accepted until several polls in a row agree on it.
 
 window: snowman/window
-The windows begin one interval after the parent block. Each window gives one validator, drawn by stake, the right to
-propose.
+The windows begin one interval after the parent block. Each window gives one validator, drawn in proportion to stake,
+the right to propose.
 
 preference: consensus/fork-choice
 Of two competing blocks, a node prefers the one it saw first, until its polls favour the other.
 
 polls: consensus/finality
-At regular intervals, a node asks K random peers, drawn by stake, which block they prefer. If at least alpha of them
+At regular intervals, a node asks K random peers, weighted by stake, which block they prefer. If at least alpha of them
 choose the same block, the poll succeeds. After beta successful polls in a row, the node accepts the block for good.
 
 undecided: consensus/finality
@@ -200,6 +201,6 @@ If more than 1 − alpha / K of the stake is offline, hardly any polls succeed, 
 There is no slashing.
 
 members: consensus/fork-choice
-A node asks peers in proportion to their stake, and counts only the answers it gets.
+A node samples peers in proportion to their stake, and counts only the answers it gets.
 """,
 )

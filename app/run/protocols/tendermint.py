@@ -264,7 +264,7 @@ PRESENTATION: Final = Presentation(
     final=("decided", "final at once"),
     beginning="The validators are about to vote on the first block.",
     seal="the proposer, and votes by two thirds if the headers include them",
-    joining="The faucet stakes for {name}, effective two blocks later.",
+    joining="The faucet adds stake for {name}, which takes effect two blocks later.",
     leaving="{name} gets its stake back and leaves two blocks later.",
     is_compared=True,
     describe_cost=lambda _world, record, _head: _describe_third((record.parent or record).state),
@@ -276,15 +276,15 @@ head: consensus/fork-choice
 A node builds on the last block that it knows has been decided. Proposals do not count.
 
 proposer: tendermint/proposer
-In every round, each validator's priority grows by its power. The validator with the highest priority proposes, and the
-total power is then subtracted from its priority. So over time, each validator proposes in proportion to its power.
+In every round, each validator's priority grows by its power. The validator with the highest priority proposes a block,
+and its priority then drops by the total power. So over time, each validator proposes in proportion to its power.
 
 final: consensus/finality
 More than two thirds of the voting power precommitted it. It cannot be undone as long as less than a third is Byzantine.
 If there is a conflict, at least a third has broken the rules.
 
 not final: consensus/finality
-This block is only a proposal. It joins the chain when more than two thirds of the voting power precommit it.
+This block is only a proposal. It joins the chain when more than two thirds of the voting power precommits it.
 
 height: tendermint/proposer
 Each height is decided in rounds. One validator proposes a block; all validators prevote, then precommit. The block is
@@ -304,7 +304,8 @@ because two majorities might overlap only in dishonest validators who vote both 
 
 locked: tendermint/evidence
 A validator that precommits a block is locked on it. In later rounds, it won't prevote for a different block unless two
-thirds have done so since. This prevents two blocks from being decided at the same height, unless a third or more cheat.
+thirds have since prevoted for that block. This prevents two blocks from being decided at the same height, unless a
+third or more cheat.
 
 running: tendermint/proposer
 If a third of the power is offline, there is no quorum. The chain halts instead of forking, and resumes as soon as
@@ -315,7 +316,7 @@ Evidence consists of two votes by one validator for different blocks in the same
 votes, and the validator loses its seat.
 
 members: tendermint/proposer
-The validator with the highest priority proposes next.
+The validator with the highest priority proposes the next block.
 """,
 )
 

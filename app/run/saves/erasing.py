@@ -32,7 +32,7 @@ def describe_class_left(saves: Saves, name: str) -> str:
         else ""
     )
     return (
-        f"{loss}The names and answers of the class {record.title} are kept. To delete them too, press “Delete this "
+        f"{loss}The names and answers from the class {record.title} are kept. To delete them too, press “Delete this "
         f"class” on the teacher's page after running: {command}"
     )
 

@@ -272,7 +272,7 @@ def find_journal(directory: Path) -> Path:
             _release(_lock(path))
         except StorageBusy:
             return path
-    raise MissingFile(f"No other chainroom instance is running with saves in {directory}.")
+    raise MissingFile(f"No other chainroom instance is using {directory} for its saves.")
 
 
 def is_open(directory: Path, run_id: str) -> bool:

@@ -334,7 +334,7 @@ def _open_own(saves: Saves, own_id: str, on_progress: Callable[[int], None]) -> 
     own = find_own(list_states(saves), own_id)
     if own is None:
         if own_id:
-            saves.on_notice("Your own network is no longer saved, so this is a new one.")
+            saves.on_notice("Your own network's save no longer exists, so this is a new network.")
         return build_session(DEFAULT_SCENARIO, None, None)
     session = continue_state(saves, own, on_progress)
     session.tag.is_visit = False

@@ -120,7 +120,7 @@ async def press_button(app: Program) -> None:
     elif session.is_copy and session.send is None:
         app.show_notice(ONLY_WATCHING)
     elif describe_step(attempt, len(attempt.progress.reached)).lead == "teacher":
-        app.show_notice("Your teacher does this step.")
+        app.show_notice("Your teacher will do this step.")
     elif attempt.awaits_solution:
         _show_solution(app, attempt)
     else:

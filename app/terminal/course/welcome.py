@@ -32,8 +32,8 @@ class FirstRunScreen(Dialog):
     def __init__(self) -> None:
         way = f"press {name_key('run.serve')}" if IS_POSSIBLE else "install chainroom"
         lead = (
-            "A blockchain is an account book shared by many computers, shown as dots above. In the tour, you make a "
-            f"key, pay, and see a payment undone. Teachers: {way} to let a class join."
+            "A blockchain is an account book shared by many computers, shown as dots above. In the tour, you create "
+            f"a key, make a payment and see a payment reversed. Teachers: {way} to let a class join."
         )
         buttons = [
             FormButton("Tour", self._begin_tour, ENTER, classes="entry", compact=True),

@@ -128,9 +128,8 @@ def build_key_card(app: WalletProgram, account: WalletAccount, phrase: Secret[st
 def build_last_card() -> Dialog:
     """Return the offer to keep the throwaway key. It returns ``keep`` if the user accepts."""
     lead = (
-        "You have finished the tour, and your run is saved. Your throwaway key only works until you quit. "
-        "To keep the key "
-        "and its coins, write it down as twelve words. You can do that now, or later in the wallet."
+        "You have finished the tour, and your run is saved. Your throwaway key only works until you quit. To keep "
+        "the key and its coins, write the key down as twelve words. You can do that now, or later in the wallet."
     )
     keep = FormButton("Keep it: twelve words", lambda _: "keep", name_key("wallet.make"))
     return Dialog(Form("Keep your key?", lead, button="Finish the tour", others=[keep], way_back="esc close"))

@@ -77,9 +77,8 @@ class PartingDialog(Dialog):
 
     def __init__(self) -> None:
         lead = (
-            "If you give up this account, you will lose its coins. To keep it, "
-            "write down twelve words and choose a password, "
-            "which takes two minutes."
+            "If you give up this account, you will lose its coins. To keep it, write down twelve words and choose a "
+            "password. This takes two minutes."
         )
         leave = FormButton("Give it up", lambda _: "leave", "x")
         super().__init__(
@@ -119,7 +118,7 @@ async def restore_wallet(app: WalletProgram, forgotten: WalletSummary | None = N
             )
             return
         twins = name_twins(app.wallets.list_wallets(), app.wallets.keystore.path)
-        note = f" It shows the same coins as {clean(twins)}, because it has the same account." if twins else ""
+        note = f" It shows the same coins as {clean(twins)}, because the account is the same." if twins else ""
         restored = f"{clean(account.label, 40)} is restored, and the {app.wallets.noun} is unlocked.{note}"
         if dialog.found:
             way_on = f"Press {describe_way(app, 'wallet.next')} for the next account."

@@ -258,8 +258,8 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
     amount = token.write(request.payment.amount) if token else format_coins(request.payment.amount, app.ledger)
     whom = clean(request.name, 30) or "them"
     lead = (
-        f"{amount} to {whom}. The wallet signs and sends it at that time or, if locked, once you unlock it. You can "
-        "cancel it until then. It won't carry over to a new run or a branch."
+        f"{amount} to {whom}. The wallet signs and sends it at that time or, if the wallet is locked, once you unlock "
+        "it. You can cancel it until then. It won't carry over to a new run or a branch."
     )
     if await app.push_screen_wait(
         Dialog(

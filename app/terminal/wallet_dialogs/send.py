@@ -437,7 +437,9 @@ class SendForm(Vertical):
         amount = "" if link.amount is None else format_amount(link.amount, self.app.ledger).replace(" ", "")
         self.fill(write_address(link.recipient, self.app.ledger), amount, link.memo)
         if link.label:
-            self.app.show_notice(f"The link calls the recipient '{clean(link.label, 40)}'. This name is not verified.")
+            self.app.show_notice(
+                f"The link gives the recipient's name as '{clean(link.label, 40)}'. This name is not verified."
+            )
         (self.memo_field if amount else self.amount_field).focus()
         return True
 

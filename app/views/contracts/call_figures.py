@@ -88,7 +88,7 @@ class Replay(NamedTuple):
         if stop.is_return:
             return f"Only now do the calls finish, in reverse order. They have paid {caller} {paid}."
         if stop.has_failed and any(end.is_return and end.has_failed and end.call in stop.waiting for end in self.stops):
-            return f"{call} fails. This will undo the {paid} that {caller} has been paid."
+            return f"{call} fails. This will undo the payment of {paid} to {caller}."
         if stop.has_failed:
             return f"{call} fails and pays {caller} nothing. {self._format(stop.balance)} coins are left."
         if stop.has_ended or not stop.payments:

@@ -169,12 +169,9 @@ _REWARDS: Final = Explanation(
     "Rewards",
     "ledger/subsidy",
     (),
-    "What this account's blocks have earned on the canonical branch: subsidies and tips, and under GHOST the rewards "
-    "for uncles.",
+    "What this account's blocks have earned on the canonical branch: subsidies, tips and, under GHOST, uncle rewards.",
 )
-_PAYMENTS: Final = Explanation(
-    "Payments", "", (), "All transactions that involve the address and have been submitted so far."
-)
+_PAYMENTS: Final = Explanation("Payments", "", (), "All transactions submitted so far that involve this address.")
 _BYTES: Final = Explanation(
     "The bytes",
     "",

@@ -81,7 +81,7 @@ def build_block_page(simulation: Simulation, holders: Holders, block: Hash, at_u
 def _describe_meaning(simulation: Simulation, status: BlockStatus) -> str:
     """Return what a block's status means, after a warning if its scenario is named after Bitcoin."""
     if simulation.scenario.name.startswith("bitcoin"):
-        return f"This run models Bitcoin's network and mining on an account ledger, with gas. {status.meaning}"
+        return f"This run models Bitcoin's network and mining, but uses an account ledger with gas. {status.meaning}"
     return status.meaning
 
 
@@ -345,16 +345,17 @@ def _explain_hash(world: World, record: BlockRecord) -> Explanation:
     if not work:
         text = (
             "The hash of the header identifies the block and commits to all earlier blocks, so any change results in "
-            "a different hash. The right to propose the block is proved by the header's seal, not by leading zeros."
+            "a different hash. The header's seal, rather than leading zeros, proves the right to propose the block."
         )
         return Explanation("The hash of the header", "ledger/parent", tuple(numbers), text)
     target = f"{presentation.get_target(rules, record.state):064x}"
     numbers += [("target", f"{target[:32]}…"), ("claimed work", format_hashes(work))]
     scale = format_count(rules.grind_scale)  # type: ignore[attr-defined]
     text = (
-        "Read as a number, the hash must not be above the target, so it begins with zeros. The miner tried one nonce "
-        "after another until it found such a hash. Any change to the block changes the hash, and the search starts "
-        f"again. To save time, the simulator uses a target that is {scale} times easier. Waiting times are the same."
+        "Read as a number, the hash must not exceed the target, which is why it begins with zeros. The miner tried "
+        "one nonce after another until it found such a hash. Any change to the block changes the hash, and the "
+        f"search starts again. To save time, the simulator uses a target that is {scale} times easier. Waiting times "
+        "are the same."
     )
     return Explanation("The hash meets the target", presentation.explained["proposer"][0], tuple(numbers), text)
 
@@ -481,7 +482,7 @@ def _explain_base_fee(record: BlockRecord, ledger: LedgerParameters) -> Explanat
         ("this base fee", format_per_gas(header.base_fee_per_gas, ledger)),
     )
     text = (
-        "Blocks that use more than half of the gas limit raise the next base fee, and those that use less lower it, "
-        "by up to an eighth. The base fee is burned, so proposers gain nothing from filling their own blocks."
+        "The next base fee rises if a block uses more than half of the gas limit and falls if it uses less, in each "
+        "case by up to an eighth. The base fee is burned, so proposers gain nothing from filling their own blocks."
     )
     return Explanation("How the base fee was calculated", "ledger/base-fee", numbers, text)

@@ -84,7 +84,7 @@ def build_rich_list(simulation: Simulation, holders: Holders, at_us: TimeUs) -> 
     )
     meaning = (
         "These are the balances at the head of the canonical chain. One person can have many accounts, because the "
-        "chain knows only addresses."
+        "chain records only addresses."
     )
     return Listing(f"● {plural(len(ranked), 'account')}", meaning, fields, table)
 

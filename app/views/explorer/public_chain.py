@@ -67,9 +67,9 @@ def build_public_chain(simulation: Simulation, _holders: Holders, at_us: TimeUs)
     table = Table(f"Headers {format_count(len(headers))}", _PUBLIC, headers, build_row, explain=explain)
     count = sum(len(anchors) for anchors in holding.values())
     meaning = (
-        "This is a separate chain that anyone can read. It holds only hashes of the private network's blocks, which "
-        "are enough to prove that nothing before them was rewritten. Press enter on a header with an anchor to verify "
-        "its proof."
+        "This is a separate chain that anyone can read. It holds only hashes of the private network's blocks, but "
+        "these are enough to prove that no earlier block was rewritten. Press enter on a header with an anchor to "
+        "verify its proof."
     )
     state = f"● {plural(len(headers), 'header')}, {plural(count, 'anchor')}"
     return Listing(state, meaning, _build_fields(anchoring, public, at_us, count), table)

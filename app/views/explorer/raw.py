@@ -38,7 +38,7 @@ _MEANINGS: Final = {
         "In a transaction: the number of the sender's earlier transactions. In a header: the value found by mining."
     ),
     "gas_limit": "The maximum amount of gas.",
-    "max_fee_per_gas": "The maximum total price in units per gas, base fee and tip together (EIP-1559).",
+    "max_fee_per_gas": "The maximum price in units per gas, including the base fee and tip (EIP-1559).",
     "max_tip_per_gas": "The maximum tip for the proposer in units per gas (EIP-1559).",
     "recipient": "The recipient: the last 20 bytes of a public key's hash.",
     "amount": "The amount in units. One coin is 1 000 000 000 units.",

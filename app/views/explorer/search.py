@@ -108,7 +108,7 @@ def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
         except InvalidInput as error:
             return describe_error(error)
     if _HASH.fullmatch(query):
-        return f"No block or transaction whose hash begins or ends with {query} had been published by {moment}."
+        return f"As of {moment}, no published block or transaction has a hash that begins or ends with {query}."
     return f"Nothing matches “{query[:60]}” at {moment}. You can search for {ALLOWED}."
 
 

@@ -117,8 +117,8 @@ def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
     winner = index.get_branch(head)[fork.height + 1] if fork.height < head.height else head
     meaning = (
         f"The network continued with #{winner.height} {shorten_hash(winner.hash)}. {describe_earning(known, record)} "
-        "Its transactions returned to the mempools unless the other branch includes them. The mark ′ indicates a "
-        "block that does not count. If this branch wins after all, the rival block gets the mark instead."
+        "Its transactions went back to the mempools, except any that the other branch includes. The mark ′ indicates "
+        "a block that does not count. If this branch wins after all, the rival block gets the mark instead."
     )
     return BlockStatus("stale", 0, "stale", meaning)
 

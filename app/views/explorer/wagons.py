@@ -31,7 +31,7 @@ _BREAKS: Final = {
     "ledger/transactions-root": "Block {height}'s payments no longer match its header.",
     "ledger/state-root": "Block {height}'s header no longer matches the balances.",
     "ledger/signature": "Block {height} has a new header, but the old signature doesn't match the edited payment.",
-    "ledger/nonce": "A payment in block {height} no longer has the next number in its sender's sequence.",
+    "ledger/nonce": "A payment in block {height} no longer has its sender's next sequence number.",
     "proof-of-work/target": "Block {height}'s hash no longer meets the target.",
 }
 

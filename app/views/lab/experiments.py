@@ -152,7 +152,7 @@ def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
     text = join_sentences(
         f"The last fault was: {name_fault(world, fault)}.",
         f"It ended at {format_clock_seconds(end_us)}." if end_us <= at_us else "",
-        f"Already active when it began: {'; '.join(others)}." if others else "",
+        f"Faults already active when it began: {'; '.join(others)}." if others else "",
         _describe_halt(world, since_us, max(since_us, min(at_us, end_us - 1))),
         f"Measured in this run, at {MAX_BARS} moments between {format_clock_seconds(since_us)} "
         f"and {format_clock_seconds(moments[-1])}.",
@@ -249,8 +249,8 @@ EXPERIMENTS: Final = (
         unit="share of the rewards since it began, %",
         measure=measure_attack,
         why=(
-            "Without the others knowing, one miner gains most of the hash rate or cheats in some other way. The bars "
-            "show who earns the new coins or, under censorship, whose blocks contain payments."
+            "One miner secretly gains most of the hash rate or cheats in some other way. The bars show who earns the "
+            "new coins or, under censorship, whose blocks contain payments."
         ),
     ),
     Experiment(
@@ -299,9 +299,10 @@ EXPERIMENTS: Final = (
         page="timeline.futures:trace_payers",
         unit="payments traced to their sender, %",
         why=(
-            "A payment names an address, not a person, but it starts at the payer's computer. In a network of 200 "
-            "nodes, spies guess that the first node to send them a payment is that computer, and they often know who "
-            "owns it. (The names on the other screens belong to simulated people; a real chain has none.)"
+            "A payment identifies an address, not a person, but it originates from the payer's computer. In a "
+            "network of 200 nodes, spies guess that the first node to send them a payment is that computer, and they "
+            "often know who owns it. (The names on the other screens belong to simulated people; a real chain has "
+            "none.)"
         ),
     ),
 )

@@ -111,7 +111,7 @@ class Branches:
         if count < len(self.heads):
             return f"{self.name(first)}'s block has reached {count} of the {nodes}."
         stale = next((camp for camp in self.camps if camp.blocks and not camp.followers), None)
-        everyone = f"{self.name(first)}'s branch is followed by all {nodes}."
+        everyone = f"All {nodes} follow {self.name(first)}'s branch."
         return f"{everyone} Nobody follows {self.name(stale)}'s." if stale else everyone
 
     def build_figure(

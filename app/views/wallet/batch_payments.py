@@ -173,7 +173,7 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
                     row.line, f"it looks like a payment, but comes before the heading on line {heading.line}. {advice}"
                 )
         notes = [f"Skipped line {row.line}, {_name_skipped(row)}" for row in above]
-        notes.append(f"Skipped line {heading.line}, the heading. {layout.describe(rows)}")
+        notes.append(f"Skipped the heading on line {heading.line}. {layout.describe(rows)}")
     comments = {row.line for row in rows if _is_comment(row, layout, resolve)}
     notes += [f"Skipped line {line}, a comment" for line in sorted(comments)]
     rows = [row for row in rows if row.line not in comments]
@@ -192,7 +192,7 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
         except ChainroomError as error:
             is_first = heading is None and row is rows[0]
             may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.written)
-            advice = " If this is a heading, begin it with #, or call a column “amount”." if may_be_heading else ""
+            advice = " If this is a heading, begin it with # or name a column “amount”." if may_be_heading else ""
             problems[row.line] = f"line {row.line}: {end_sentence(explain_mistake(error, 40))}{advice}"
     if problems:
         return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems))

@@ -300,8 +300,8 @@ _TO_SELLERS: Final[dict[State, str]] = {
     "failed": "Don't hand over the goods: you have received nothing.",
     "pending": "Don't hand over the goods yet: until the payment is in a block, its sender can simply cancel it.",
     "queued": "Don't hand over the goods yet: this payment may never arrive.",
-    "replaced": "Don't hand over the goods: the sender cancelled this payment and kept the coins, unless your history "
-    "shows a replacement.",
+    "replaced": "Don't hand over the goods: unless your history shows a replacement, the sender cancelled this "
+    "payment and kept the coins.",
     "expired": "Don't hand over the goods: you have received nothing.",
 }
 _TO_OTHERS: Final[dict[State, str]] = {

@@ -73,7 +73,7 @@ def test_a_long_trace_goes_on_where_it_has_stopped(chainroom, monkeypatch) -> No
 
 
 def test_refuses_what_has_no_trace(chainroom, check_failure) -> None:
-    check_failure(chainroom("run", "classroom", "--trace"), "Only Tendermint, Raft and protocol files")
+    check_failure(chainroom("run", "classroom", "--trace"), "only for Tendermint, Raft and protocol files")
     check_failure(chainroom(*RAFT, "--since", "9s"), "The run ends at 8.000 s")
     assert chainroom(*RAFT, "--since", "8s").exit_code == 0
     assert chainroom(*RAFT, "--trace", "--json").exit_code == 2

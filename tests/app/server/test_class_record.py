@@ -247,7 +247,7 @@ async def test_a_class_whose_runs_are_deleted_is_listed_and_can_be_deleted(home)
     await home.teach("PATCH", "/controls", name="7A")
     await home.stop()
     said = call("delete", LAST, "--yes")
-    assert ("The names and answers of the class 7A are kept" in said, f"--resume {class_id}" in said) == (True, True)
+    assert ("The names and answers from the class 7A are kept" in said, f"--resume {class_id}" in said) == (True, True)
     await home.begin()
     assert [other["name"] for other in (await home.teach("GET", "/controls"))["other_classes"]] == ["7A"]
     await home.stop()

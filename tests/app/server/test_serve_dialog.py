@@ -131,7 +131,7 @@ async def test_a_class_joins_a_recording_at_its_end_and_the_teacher_hears_of_the
         monkeypatch.setattr(f"app.terminal.serve.{name}", value)
     async with play(tmp_path, document=Saves(get_shipped_saves()).read("a-fork")) as player:
         await player.press(*in_menu("Let others join"))
-        await player.see("the captions may not fit")
+        await player.see("the captions may not match")
         room = get_room(player.app)
         async with httpx2.AsyncClient(base_url=f"{room.url}/api/v1") as client:
             assert (await client.post("/join", json={"code": room.codes.compute(), "name": "Ana"})).status_code == 201

@@ -64,8 +64,8 @@ from chain.simulation.commands import PublishContract, RequestCoins
 from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
 
 NO_ACCOUNT = (
-    "A call needs an account to sign and pay for it. "
-    f"Add an account under “from”, or leave the form and press {name_keys('go.wallet', 'wallet.faucet')}."
+    "A call needs an account that can sign it and pay for it. Add an account under “from”, or leave the form and "
+    f"press {name_keys('go.wallet', 'wallet.faucet')}."
 )
 TRY_LATER = (
     "What to do: change your input. This call depends on the time, so you can also try a different time under “when”."

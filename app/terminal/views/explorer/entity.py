@@ -150,7 +150,7 @@ class EntityPage(PageScreen):
             self._entity = entity
             self.app.show()
         elif self._entity.kind in ("block", "event"):
-            self.app.show_notice("There is nothing more in this direction yet.")
+            self.app.show_notice("There is nothing further in this direction yet.")
         else:
             self.app.show_notice("Next and Previous only work for blocks and events.")
 

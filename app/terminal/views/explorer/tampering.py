@@ -142,7 +142,10 @@ class TamperPage(Panels, RunScreen):
 
     def _invite(self, copy: StoredCopy) -> str:
         if find_payment(copy) is None:
-            return "This block has no payment to change. Choose another with ← →, or press enter to change its time."
+            return (
+                "This block has no payment to change. Choose another with ← →, or press enter to change this block's "
+                "time."
+            )
         return "Choose a block with ← →, and press enter to change its payment. The run is not affected."
 
     def get_panels(self) -> list[Panel]:
@@ -228,7 +231,7 @@ class TamperPage(Panels, RunScreen):
             self.app.show_notice("All blocks have been mined again." if copy.mined else "Edit a block first.")
             return False
         if not copy.can_mine():
-            self.app.show_notice("These blocks can't be remade without their proposers' keys.", "warning")
+            self.app.show_notice("These blocks can't be recreated without their proposers' keys.", "warning")
             return False
         copy.mine_again(index)
         self._height = copy.records[index].height

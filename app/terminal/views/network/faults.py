@@ -197,7 +197,7 @@ def _build_cures(app: Program) -> list[Choice]:
         choices.append(Choice(HEAL_ALL, "Heal everything", "end all faults and restore every link"))
     if attackers := sorted({get_node(ending) for ending in list_endings(world)} - {-1}):
         names = " ".join(f"n{attacker:02d}" for attacker in attackers)
-        detail = f"{names} will behave honestly again, and any change of hash rate will be undone."
+        detail = f"{names} will behave honestly again, and any change in hash rate will be undone."
         choices.append(Choice(HONEST, "End the attack", "the attackers turn honest", more="heal, undo", detail=detail))
     return choices
 

@@ -35,7 +35,7 @@ NO_PAYMENTS: Final = (
 )
 ELSEWHERE: Final = f"No payments in this account yet. Press {name_key('wallet.next')} to switch accounts."
 NONE_FOUND: Final = (
-    f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all."
+    f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all payments."
 )
 
 
@@ -118,8 +118,8 @@ class PaymentHistory(PaymentRows):
             self.cursor = 0
 
         lead = (
-            "Find payments that match every word you enter. You can search for a state (pending, final, refused), in "
-            "or out, a name, a memo, a label, an amount or a hash."
+            "Find payments that match every word you enter. You can search by state (pending, final, refused), "
+            "direction (in, out), name, memo, label, amount or hash."
         )
         field = Field("words", "words", self.words, "leave empty to show all")
         self.app.push_screen(

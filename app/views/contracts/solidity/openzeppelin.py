@@ -60,7 +60,7 @@ def explain_missing(package: NpmPackage, path: str, paths: Iterable[str]) -> str
     title = f"{package.title} {package.version}"
     moved = [other for other in paths if posixpath.basename(other) == posixpath.basename(path)]
     if moved:
-        return f"{title} has this file at {moved[0]}."
+        return f"In {title}, this file is at {moved[0]}."
     advice = f" If the source is for version 4, {_USE_4}." if package is OPENZEPPELIN else ""
     return f"{title} has no such file.{advice}"
 

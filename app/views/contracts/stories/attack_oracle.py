@@ -18,7 +18,8 @@ ATTACKS: Final = (
         is_success=True,
         stop=Breakpoint("spot_oracle", "price", "return reserve"),
         clue=(
-            "During the flash loan the market reads the price of gold, and the pool now quotes 25 times the old price."
+            "During the flash loan, the market reads the price of gold from the pool, which now quotes 25 times the "
+            "old price."
         ),
         due_us=ROBBED_US,
         repair="Repaired in average_oracle.vy: `self.average` replaces the spot price.",

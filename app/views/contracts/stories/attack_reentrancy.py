@@ -39,7 +39,8 @@ ATTACKS: Final = (
         is_success=False,
         stop=Breakpoint("fixed_vault", "withdraw", "raw_call(msg.sender"),
         clue=(
-            "The balance is set to 0 before the coins are sent, and a lock makes a second withdrawal revert everything."
+            "The balance is set to 0 before the coins are sent, and a lock reverts everything if a second withdrawal "
+            "is attempted."
         ),
         due_us=TRIED_US,
     ),

@@ -39,7 +39,7 @@ ATTACKS: Final = (
 HEADLINES: Final = (
     "Traders swap gold and silver; their trades wait in the mempool first.",
     "An attacker bought before a careless trade and sold after it, all in one block.",
-    "The careful trade sets a minimum output, so a sandwich either makes it revert or earns nothing.",
+    "The careful trade sets a minimum output, so a sandwich attack either causes a revert or earns nothing.",
 )
 
 

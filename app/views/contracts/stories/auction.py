@@ -22,7 +22,7 @@ SENTENCES: Final = {
     "Bid": "{bidder} bids {amount:coins} in the open auction; others have at least five minutes to bid higher.",
     "Committed": "{bidder} submits a sealed bid with a deposit of {deposit:coins}.",
     "Revealed": "{bidder} reveals a bid of {amount:coins}.",
-    "Forfeited": "{bidder} did not reveal their bid and loses their deposit to the seller.",
+    "Forfeited": "{bidder} did not reveal their bid and so forfeits their deposit to the seller.",
 }
 
 

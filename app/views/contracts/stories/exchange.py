@@ -165,7 +165,8 @@ def _build_headline(reader: ContractReader, trades: list[Trade]) -> str:
     last = trades[-1]
     if last.trader == reader.get_address(ARBITRAGEUR):
         return (
-            f"The arbitrageur swapped {last.describe(2, 'for')} to profit from the gap between the pool and the market."
+            f"The arbitrageur swapped {last.describe(2, 'for')} to profit from the price gap between the pool and the "
+            "market."
         )
     worse = f"{100 * last.slippage:.2f} % worse than the previous price"
     what = f"{reader.name(last.trader)} swapped {last.describe(2, 'for')}, {worse}"

@@ -103,7 +103,7 @@ def _list_loops(reader: ContractReader) -> list[ArbitrageTrade]:
 
 def _build_headline(reader: ContractReader, loop: ArbitrageTrade | None, is_apart: bool) -> str:
     if not any(reader.list_events(label, "Swap") for label in POOLS):
-        return f"The pools have equal reserves, so {WRAPPED} costs the same in both and arbitrage gains nothing."
+        return f"The pools have equal reserves, so {WRAPPED} costs the same in both and arbitrage yields no profit."
     if loop is not None:
         return (
             f"A trader with no capital took {format_amount(loop.coins, 2)} {WRAPPED} from the {loop.source}, "

@@ -15,7 +15,7 @@ OPENING: Final = "The founder deploys two tokens, an oracle, an interest rate mo
 CAVEAT: Final = "The chain can't know the true price: it trusts the oracle's reporters."
 BAR_CELLS: Final = 10
 BARS_HEADING: Final[Line] = (
-    ("How well the collateral covers each debt. Loans left of the line are at risk.", "strong"),
+    ("How well the collateral covers each debt. Loans to the left of the line are at risk.", "strong"),
 )
 HEALTH: Final = collateral.Rule(
     threshold=THRESHOLD,
@@ -103,7 +103,7 @@ def _format_dollars(amount: int) -> str:
 def _build_headline(reader: ContractReader, price: int | None, ill: list[str]) -> str:
     last = reader.find_last("lending", names=SENTENCES)
     if price is None:
-        return "Too few prices have been reported recently, so nobody can borrow or be liquidated."
+        return "Too few prices have been reported recently, so borrowing and liquidation are on hold."
     if last is None:
         return "The market is open and waiting for its first deposit."
     if ill and last.name != "Liquidated":

@@ -16,7 +16,7 @@ SENTENCES: Final = {
     "RentPaid": "The tenant paid {amount:2} CR in rent: {per_share:4} CR per share.",
     "RentClaimed": "{holder} collected {amount:2} CR in rent.",
     "new shares": "The contract now holds the deed, and the {receiver} has all {amount} shares.",
-    "moved shares": "{sender} transferred {shares} to {receiver}; any earlier rent still belongs to {sender}.",
+    "moved shares": "{sender} transferred {shares} to {receiver}; any rent already earned still belongs to {sender}.",
     "new house": "The registry issued deed {token_id}, {house}, to {receiver}.",
     "moved house": "{sender} transferred the deed for {house} to {receiver}.",
 }

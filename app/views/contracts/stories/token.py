@@ -62,7 +62,7 @@ def _build_headline(reader: ContractReader, sold: int, goal: int, is_open: bool)
         done = "the goal has been reached" if sold >= goal else f"{format_count(goal - sold)} more to reach the goal"
         return f"{reader.name(last['buyer'])} bought {plural(last['lots'], 'lot')}; {done}."
     if reader.read("token_sale", "state") == "waiting":
-        return "The sale won't start until the founder transfers the tokens to its contract."
+        return "The sale won't start until the founder transfers the tokens to the sale contract."
     if is_open:
         return "The sale is open; there are no buyers yet."
     if sold < goal:

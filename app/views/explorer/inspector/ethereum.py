@@ -116,7 +116,7 @@ class RealEthereumTransaction:
         return tuple(self._iter_checks())
 
     def _iter_checks(self) -> Iterator[DataCheck]:
-        good = f"The recovered signer is 0x{(self.signer or b'').hex()}. Any change would give a different signer."
+        good = f"The recovered signer is 0x{(self.signer or b'').hex()}. Any change would result in a different signer."
         yield build_check("signature", holds=self.signer is not None, good=good, bad="No signer can be recovered.")
         yield self._check_low_s()
         problem = self._find_malformed()
@@ -133,7 +133,7 @@ class RealEthereumTransaction:
         if "blob_hashes" in self.items:
             yield skip_check("blobs", "Only their hashes are part of the transaction.")
         if "authorizations" in self.items:
-            yield skip_check("authorizations", "The chain skips any with an invalid signature, chain ID or nonce.")
+            yield skip_check("authorizations", "The chain skips any that have an invalid signature, chain ID or nonce.")
         yield skip_check("account", "The chain is needed to check the nonce and balance.")
         yield skip_check("base fee", "The chain is needed to check that the fee per gas is high enough.")
         yield skip_check("execution", "No code was run. It may fail, or behave differently from what the review says.")

@@ -25,7 +25,7 @@ _MEANINGS: Final = {
     "source": "The ID of the transaction whose output is spent; zeros in a coinbase.",
     "source index": "Which output of that transaction is spent.",
     "script": "In an input, the unlocking script, or a coinbase's free text. In an output, the locking script.",
-    "sequence": "Enables the lock time, and can require the spent output to have a minimum age (BIP 68).",
+    "sequence": "Enables the lock time, and can set a minimum age for the spent output (BIP 68).",
     "amount": "The amount in satoshis. One bitcoin is 100 000 000 satoshis.",
     "item": "An item of the witness, such as a signature or a script. It is not part of the ID.",
     "lock time": "The height or time after which the transaction can be mined; 0 means immediately.",

@@ -147,7 +147,7 @@ class RealTransaction:
         if self.spent[index] is None:
             return skip_check(name, f"The output that it spends is unknown. {self.gaps.get(source.tx_id, '')}".strip())
         if not self.can_run(index):
-            return skip_check(name, "Its signature covers all spent outputs, and some are unknown.")
+            return skip_check(name, "Its signature covers all the outputs being spent, and some are unknown.")
         error, code = self._judge(index, self.rules.flags)
         if not error:
             return DataCheck(name, CheckOutcome.OK, "Its scripts unlock the output that it spends.")

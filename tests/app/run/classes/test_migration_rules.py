@@ -54,7 +54,7 @@ def test_the_questions_of_all_saves_are_taken_in_once(saves, notices):
     [record] = migrate(saves, pytest.fail)
     assert ([asked.ask for asked in record.rounds], record.opened_s) == (["Why?", "How?"], 2)
     assert migrate(saves, pytest.fail) == [record]
-    assert notices == [f"Recovered 1 question of the class {CLASS} from its older saves."]
+    assert notices == [f"Recovered 1 question for the class {CLASS} from its older saves."]
     assert (is_unknown([], monday), is_unknown([record], monday)) == (True, False)
 
 

@@ -108,7 +108,7 @@ async def test_the_own_run_is_remembered_unless_it_is_deleted_itself(home, row, 
     async with play(home, (80, 24)) as player:
         if player.app.is_visiting:
             await change_run(player, "O")
-        assert (player.session.tag.id != own_id) == is_deleted == ("no longer saved" in player.text)
+        assert (player.session.tag.id != own_id) == is_deleted == ("no longer exists" in player.text)
 
 
 async def test_two_windows_on_one_run_keep_both_captions(home):

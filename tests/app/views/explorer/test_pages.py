@@ -256,7 +256,7 @@ def test_search_finds_addresses_nodes_and_names(story: Any, holders: Holders) ->
 def test_search_finds_only_what_existed(story: Any, holders: Holders) -> None:
     found = find(story, holders, story.transaction.hex(), "first")
     assert found.results == ()
-    assert "had been published by 00:00:19.000" in found.message
+    assert "As of 00:00:19.000, no published block" in found.message
 
 
 @pytest.mark.parametrize(
@@ -266,7 +266,7 @@ def test_search_finds_only_what_existed(story: Any, holders: Holders) -> None:
         ("n77", "the nodes are n00 to n05"),
         ("zebra", "Nothing matches “zebra” at"),
         ("cr1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq", "This address has a typo"),
-        ("ffffffffffff", "No block or transaction whose hash begins or ends with ffffffffffff"),
+        ("ffffffffffff", "has a hash that begins or ends with ffffffffffff"),
     ],
 )
 def test_a_search_without_results_says_why(story: Any, holders: Holders, text: str, words: str) -> None:

@@ -26,7 +26,9 @@ def test_a_halt_is_not_blamed_on_the_last_fault_alone():
     for fault in ("loss n01 10% for 1s", "stop all", "lag n02 2s"):
         run.submit(parse_fault(fault))
         run.run_until(run.now_us + 10 * SECOND)
-    assert "Already active when it began: stop all. The chain halted." in measure_fault(run.world, run.now_us).text
+    assert (
+        "Faults already active when it began: stop all. The chain halted." in measure_fault(run.world, run.now_us).text
+    )
 
 
 def test_the_cards_mark_every_colluder_and_draw_the_numbers_that_they_print():

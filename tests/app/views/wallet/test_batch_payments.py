@@ -156,7 +156,7 @@ def test_rejects_a_list_with_too_many_lines() -> None:
 def test_reports_lines_that_are_not_payments() -> None:
     assert read("# May\n宛先,金額\nBakery,2").notes == (
         "Skipped line 1, a comment",
-        "Skipped line 2, the heading. Recipients come from “宛先”, amounts from “金額”",
+        "Skipped the heading on line 2. Recipients come from “宛先”, amounts from “金額”",
     )
 
 

@@ -51,7 +51,7 @@ class Fetching:
 
     def ask_sources(self, payment: RealTransaction, show: Show) -> None:
         """Offer to fetch the outputs that a transaction spends."""
-        lead = "A transaction doesn't contain the outputs that it spends, so its scripts can't be run without them. "
+        lead = "A transaction doesn't contain the outputs that it spends, and its scripts can't be run without them. "
         if IS_POSSIBLE:
             self._ask(lead, [], lambda server, _: _fetch_some_sources(server, payment), show)
         else:

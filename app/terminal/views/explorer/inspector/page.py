@@ -82,7 +82,7 @@ class RealPage(EntityPage):
         if exhibit is None:
             super().action_debug()
         elif not isinstance(payment, RealTransaction) or payment.transaction.is_coinbase:
-            self.app.show_notice("Scripts run only for the inputs of Bitcoin transactions, excluding coinbases.")
+            self.app.show_notice("Scripts run only for the inputs of non-coinbase Bitcoin transactions.")
         elif payment.can_run(index := exhibit.input or 0):
             title = f"Input {index} of {payment.id.hex()[:16]}…"
             trace = payment.trace(index)

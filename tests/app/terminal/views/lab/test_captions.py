@@ -124,7 +124,7 @@ def test_the_last_fault_may_come_from_a_nodes_page():
         run.submit(command)
         run.run_until(run.now_us + 100 * SECOND)
     assert (
-        "Switch off n02. It ended at 00:03:20. Already active when it began: Switch off n01. The chain halted."
+        "Switch off n02. It ended at 00:03:20. Faults already active when it began: Switch off n01. The chain halted."
         in measure_fault(run.world, run.now_us).text
     )
     assert "Switch off n01. Measured" in measure_fault(run.world, 90 * SECOND).text

@@ -122,7 +122,7 @@ async def test_restoring_a_wallet_twice_does_not_double_its_coins(home: Path) ->
             await player.until(lambda words=words: words[11].value == "about")
             await player.press("enter")
             await finish(player)
-        await player.until(lambda: "because it has the same account" in player.app.notices[-1])
+        await player.until(lambda: "because the account is the same" in player.app.notices[-1])
         await player.press("e", *"switch", "enter")
         await player.see("1 account, the same coins as in Wallet 2")
 

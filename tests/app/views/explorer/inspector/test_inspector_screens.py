@@ -96,7 +96,7 @@ async def test_a_simulated_bitcoin_block_says_that_it_is_on_an_account_ledger(st
     run = build(apply_settings(read_shipped_scenario("bitcoin-2019"), ["network.nodes=20"]), 1)
     async with start_still(size=(80, 24), seconds=0, run=run) as (app, pilot):
         await pilot.press("slash", "0", "enter")
-        await see(app, "network and mining on an account ledger")
+        await see(app, "network and mining, but uses an account ledger")
 
 
 async def test_the_sequence_of_a_script_of_ones_own_meets_a_relative_time_lock(start_still) -> None:
