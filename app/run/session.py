@@ -94,9 +94,11 @@ class Session(Playback):
     def list_protocols(self) -> Sequence[str]:
         """Return the protocol under which each bookmark was written. A future takes over its parent's bookmarks."""
         own = self.simulation.world.consensus.name
+        if len(self.copied_protocols) == len(self.bookmarks):
+            return self.copied_protocols
         inherited = self.parent.list_protocols() if self.parent is not None else ()
         if self.parent is None or set(inherited) <= {own}:
-            return self.copied_protocols or [own] * len(self.bookmarks)
+            return [own] * len(self.bookmarks)
         earlier = list(self.parent.bookmarks)
         return [inherited[earlier.index(bookmark)] if bookmark in earlier else own for bookmark in self.bookmarks]
 

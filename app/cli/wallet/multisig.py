@@ -175,7 +175,9 @@ def _sign(file: Path, target: Path, save: str | None, password: PasswordSource) 
 
 @multisig.command("combine", short_help="Merge the signatures from several files.")
 @click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path))
-@click.option("--to", "target", required=True, type=click.Path(path_type=Path), help="New file for the payment.")
+@click.option(
+    "--to", "target", required=True, type=click.Path(path_type=Path), help="New file to write the payment to."
+)
 @_run_option
 def _combine(files: tuple[Path, ...], target: Path, save: str | None) -> None:
     """Merge the signatures in FILES, which must contain the same payment."""
