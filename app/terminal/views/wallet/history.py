@@ -35,7 +35,7 @@ NO_PAYMENTS: Final = (
 )
 ELSEWHERE: Final = f"No payments in this account yet. Press {name_key('wallet.next')} to switch accounts."
 NONE_FOUND: Final = (
-    f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all payments."
+    f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all."
 )
 
 

@@ -48,7 +48,7 @@ ATTACKS: Final = (
 HEADLINES: Final = (
     "Savers use two banks; one of them sends coins before it updates the balance.",
     "The naive bank paid out the same savings again and again, and can no longer pay what it owes.",
-    "The repaired bank updates the balance before it pays, so the same exploit failed.",
+    "The repaired bank updates the balance before it pays, so the same exploit was reverted.",
 )
 BANKS: Final = {"naive": "naive bank", "fixed": "repaired bank"}
 SHOWN_LINES: Final = 4

@@ -15,7 +15,7 @@ OPENING: Final = "The founder deploys two tokens, an oracle, an interest rate mo
 CAVEAT: Final = "The chain can't know the true price: it trusts the oracle's reporters."
 BAR_CELLS: Final = 10
 BARS_HEADING: Final[Line] = (
-    ("How well the collateral covers each debt. Loans to the left of the line are at risk.", "strong"),
+    ("How well the collateral covers each debt. Loans left of the line are at risk.", "strong"),
 )
 HEALTH: Final = collateral.Rule(
     threshold=THRESHOLD,
