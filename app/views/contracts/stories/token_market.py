@@ -7,7 +7,7 @@ from app.views.contracts.reader import NOBODY, WRAPPED, Chart, ContractReader, S
 from chain.economy.applications.token_market import LISTINGS, RUG
 
 OPENING = f"The founder issues five tokens, wraps coins as a sixth ({WRAPPED}), and opens a pool for each."
-CAVEAT: Final = "Whatever a token is called, the chain can't know whether it is backed by anything."
+CAVEAT: Final = "The chain can't know whether a token is backed by anything, whatever its name."
 
 
 def build_story(reader: ContractReader) -> Story:

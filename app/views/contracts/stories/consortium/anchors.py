@@ -12,7 +12,7 @@ from chain.simulation.anchoring import Anchoring, AnchorRecord, Inclusion
 from chain.simulation.world import World
 from chain.units import Hash, TimeUs
 
-CAVEAT: Final = "An anchor shows whether a block has changed, but can't prove the entries are true."
+CAVEAT: Final = "An anchor reveals changes to a block, but can't prove the entries are true."
 SHOWN: Final = 5
 
 

@@ -69,7 +69,7 @@ async def test_a_story_has_the_whole_page_until_the_user_asks_for_the_lists(star
     async with start_still(size=(80, 24), seconds=300, scenario="token-market") as (app, pilot):
         text = app.get_text()
         assert "In this run" not in text
-        assert "the chain can't know whether it is backed" in text
+        assert "The chain can't know whether a token is backed" in text
         assert any(all(name in row for name in ("WCR", "GRID", "MOON")) for row in text.splitlines())  # the legend
         await pilot.press("v")
         assert "In this run" in app.get_text()
