@@ -10,7 +10,8 @@ from textual import events
 
 from app.base.background import IS_POSSIBLE
 from app.base.commands import name_key
-from app.terminal.shell.forms import ENTER, Dialog, Form, FormButton, Values
+from app.terminal.shell.forms import Dialog, Form, FormButton, Values
+from app.terminal.widgets.buttons import ENTER
 
 FIRST_LESSON: Final = "your-first-payment"
 
@@ -24,7 +25,6 @@ class FirstRunScreen(Dialog):
     FirstRunScreen Form .lead { margin: 0; }
     FirstRunScreen Form .buttons { align-horizontal: left; }
     FirstRunScreen Form .buttons Button { margin: 0 1 0 0; }
-    FirstRunScreen Form .buttons Button:focus { color: $primary; }
     FirstRunScreen.-tall Form { min-height: 9; padding: 0 2; }
     FirstRunScreen.-tall Form .lead { margin: 1 0; }
     """

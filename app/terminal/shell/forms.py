@@ -26,6 +26,7 @@ from app.run.advice import explain_beside_field, explain_mistake
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.shell.presses import MOMENT_S, is_unread, read_time_s
 from app.terminal.shell.program import Program
+from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.filtering_list import DropDown
 from app.terminal.widgets.internals import FocusedLast, get_key_bindings
 from app.terminal.widgets.keys import bind, build_way_back
@@ -35,8 +36,6 @@ from chain.errors import ChainroomError, InvalidInput
 from chain.wallet.secret import Secret
 
 TALL_ROWS: Final = 30
-ENTER: Final = "↵"
-"""The key of a form's main button."""
 MENU_KEYS: Final = f"{get_command(MENU).key},{get_command('app.palette').key}"
 TAB_BINDINGS: Final = (
     bind("tab", "app.focus_next", "field.next", "Next field", priority=True),
@@ -120,15 +119,13 @@ class Field(Horizontal):
         return Secret(value) if isinstance(self.control, SecretInput) else value.strip()
 
 
-class FormButton(Button):
-    """A button labelled with its key. The dialog closes with the result of ``act`` unless that is None."""
+class FormButton(KeyButton):
+    """A button of a form. The dialog closes with the result of ``act`` unless that is None."""
 
-    def __init__(self, title: str, act: Act, key: str = "", **options: Any) -> None:
-        super().__init__(Content(f"{title}  {key}".rstrip()), **options)
-        self.set_class(self.variant == "default" and not self.compact, "-plain")
-        self.title = title
+    def __init__(self, title: str, act: Act, key: str = "", *, compact: bool = False, **options: Any) -> None:
+        """A ``compact`` button has one row even on a touch screen."""
+        super().__init__(title, key, is_tall_for_touch=not compact, **options)
         self.act = act
-        self.key = key
 
 
 class _Foot(FocusedLast):
@@ -159,12 +156,7 @@ class Form(VerticalScroll, can_focus=False):
     Form .message.-good { color: $success; }
     Form .buttons { height: auto; align-horizontal: right; }
     Form .buttons Button { margin-left: 1; min-width: 8; }
-    Form .buttons:focus-within Button.-primary:blur {
-        background: $surface; color: $foreground; border-top: tall $panel; border-bottom: tall $panel;
-    }
-    Form .buttons Button.-plain:focus {
-        background: $primary; color: auto; border-top: tall $primary; border-bottom: tall $primary;
-    }
+    Form .buttons:focus-within Button.-primary:blur { background: $panel; color: $foreground; }
     Form OptionList {
         background: $surface; text-wrap: nowrap; text-overflow: ellipsis; max-height: 100%;
         scrollbar-size-vertical: 1;

@@ -16,13 +16,14 @@ from app.run.session import Session
 from app.run.sharing import write_line
 from app.terminal.shell.clipboard import ASKED, show_text
 from app.terminal.shell.dialogs import WRITE_KEY, ChoiceDialog, TextDialog
-from app.terminal.shell.forms import ENTER, Dialog, Form, FormButton
+from app.terminal.shell.forms import Dialog, Form, FormButton
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.views.explorer.chain import ChainView
 from app.terminal.views.explorer.entity import EntityPage
 from app.terminal.views.wallet.wallet import WalletView
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.buttons import ENTER
 from app.terminal.widgets.qr_code import QrCode, get_qr_rows
 from app.terminal.widgets.transport_bar import SIGNS
 from app.timeline.captions import build_view

@@ -7,8 +7,9 @@ from textual.content import Content
 from textual.widgets import Static
 
 from app.run.protocols.presentation import find_presentation
-from app.terminal.shell.forms import ENTER, Field, Form, FormButton
+from app.terminal.shell.forms import Field, Form, FormButton
 from app.terminal.timeline.race_picture import RacePicture
+from app.terminal.widgets.buttons import ENTER
 from app.terminal.widgets.keys import bind, build_way_back
 from app.timeline.race import Race
 
@@ -29,7 +30,6 @@ class RaceForm(Form):
     RaceForm RacePicture { height: 1fr; }
     RaceForm .conclusion { padding-left: 1; border-left: thick $primary; color: $foreground; text-style: bold; }
     RaceForm .notes { color: $muted; }
-    RaceForm .buttons Button:focus { color: $primary; }
     RaceForm .message { display: none; }
     """
 

@@ -33,10 +33,11 @@ from app.run.saves.tree_drawing import draw_lines, measure_width
 from app.run.session import Session
 from app.run.sharing import is_line
 from app.terminal.shell.dialogs import WIDTH, ChoiceDialog, NameDialog
-from app.terminal.shell.forms import ENTER, Dialog, Form, FormButton, Refused, Values
+from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.terminal.timeline.open_futures import FUTURE, compare_future, go_to_future
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.buttons import ENTER
 from app.timeline.left_recording import PRESENT_KEY
 from chain.errors import ChainroomError
 
@@ -48,7 +49,9 @@ _LEFT_FILE: Final = f"{FILE}/"
 _MIN_LINE_CELLS: Final = 20
 _MIN_TITLE_CELLS: Final = 22
 _FRAME_CELLS: Final = 9
-_BUTTON_FRAME_CELLS: Final = 3
+_LIST_FRAME_CELLS: Final = 3
+"""How much wider the row of buttons is than a line of the list."""
+_BUTTON_GAP: Final = 1
 _MARKER: Final = "open"
 _RENAMING_SAVES: Final = (
     "This also saves the run's current state under the new name. You can continue the run afterwards."
@@ -192,8 +195,7 @@ class OpenDialog(ChoiceDialog):
         with_keys = next(filter(self._has_room, (self.form.buttons, [self._presenter, *ways], ways)), ())
         for button in self.form.buttons:
             button.disabled = not button.display and button is not self._presenter
-            button.label = Content(_label(button, with_keys))
-            button.refresh(layout=True)
+            button.relabel(is_key_shown=button in with_keys)
 
     def on_key(self, event: events.Key) -> None:
         """Keep the key of Present working where its button doesn't fit."""
@@ -202,9 +204,9 @@ class OpenDialog(ChoiceDialog):
 
     def _has_room(self, with_keys: Sequence[FormButton]) -> bool:
         """Return whether the buttons fit if some of them show their keys."""
-        labels = (_label(button, with_keys) for button in self.form.buttons if button.display)
-        cells = sum(len(label) + _BUTTON_FRAME_CELLS for label in labels)
-        return cells < self._measure_room() + _BUTTON_FRAME_CELLS
+        shown = (button for button in self.form.buttons if button.display)
+        cells = sum(button.measure(is_key_shown=button in with_keys) + _BUTTON_GAP for button in shown)
+        return cells <= self._measure_room() + _LIST_FRAME_CELLS
 
     def _measure_room(self) -> int:
         return min(WIDTH, self.app.size.width) - _FRAME_CELLS
@@ -424,10 +426,6 @@ class OpenDialog(ChoiceDialog):
             return False, is_named
         is_run = self._is_for_futures and row is not None and row.run is not None
         return True, line.title == typed, title == typed.casefold(), is_run
-
-
-def _label(button: FormButton, with_keys: Sequence[FormButton]) -> str:
-    return f"{button.title}  {button.key}" if button in with_keys else button.title
 
 
 def _describe_file(path: Path, typed: str) -> Choice:

@@ -299,8 +299,7 @@ class ReviewDialog(Dialog):
         variant: ButtonVariant = "warning" if refusal else "primary"
         if button.variant != variant:
             button.variant = variant
-            button.label = f"{'Send it anyway' if refusal else 'Sign and send'}  {button.key}"
-            button.refresh(layout=True)
+            button.relabel("Send it anyway" if refusal else "Sign and send")
 
     def _show_outage(self, outage: reasons.Outage | None) -> None:
         self._outage.display = outage is not None

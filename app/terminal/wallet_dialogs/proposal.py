@@ -22,10 +22,10 @@ class ProposalDialog(Dialog):
     """Returns ``sign``, ``more``, ``file``, ``delete`` or ``send``; None if dismissed."""
 
     SIGN_KEY = "s"
-    HORIZONTAL_BREAKPOINTS = [(0, "-narrow"), (76, "-wide")]
+    HORIZONTAL_BREAKPOINTS = [(0, "-narrow"), (78, "-wide")]
     """In a narrow window, the buttons need two rows."""
     DEFAULT_CSS = """
-    ProposalDialog.-narrow Form .buttons { layout: grid; grid-size: 4; grid-rows: 3; }
+    ProposalDialog.-narrow Form .buttons { layout: grid; grid-size: 4; grid-rows: auto; }
     ProposalDialog.-narrow Form .buttons Button { width: 1fr; }
     """
 

@@ -54,7 +54,7 @@ async def test_an_older_save_leads_to_the_later_network_unless_the_teacher_goes_
     await home.stop()
     async with play(tmp_path, (80, 24), ("network",), document=home.saves.read("Monday")) as player:
         await player.press(*in_menu("Let others join"))
-        await player.see("Join at", "has a newer network", "Go back  b")
+        await player.see("Join at", "has a newer network", "[b] Go back")
         assert is_in_later_network(player)
         await player.press("b" if goes_back else "enter")
         await player.until(lambda: is_in_later_network(player) != goes_back)
@@ -75,7 +75,7 @@ async def test_a_class_in_a_lesson_continues_there_unless_the_teacher_goes_back(
     await home.stop()
     async with play(tmp_path, (80, 24), ("network",), document=home.saves.read("Monday")) as player:
         await player.press(*in_menu("Let others join"))
-        await player.see("Join at", "is in a lesson", "Go back  b")
+        await player.see("Join at", "is in a lesson", "[b] Go back")
         await player.press("b" if goes_back else "enter")
         await player.until(lambda: get_room(player.app).host.session.is_lesson != goes_back)
         await player.until(lambda: get_room(player.app).host.session is player.session)

@@ -82,7 +82,7 @@ async def test_digits_choose_letters_search_and_shortcuts_work(start_still: Any)
         assert not app.run_shown.simulation.log, "a missed shift key mines no block"
         for keys in ((digit,), ("M", "ctrl+s")):
             await pilot.press(*keys)
-            assert "Save  ↵" in app.get_text()
+            assert "[↵] Save" in app.get_text()
             await pilot.press("escape")
 
         await pilot.press("M", "o")

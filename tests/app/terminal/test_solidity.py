@@ -24,7 +24,7 @@ STEP = re.compile(r"step +(\d+) of \d+ · \S+ · (\w+)")
 def send(mouse: Clicker) -> None:
     """Sign and send the function whose form is open."""
     mouse.click_text("Sign and send …", "Review and sign")
-    mouse.click_text("Sign and send  ↵", r"Sent\.|● donate")
+    mouse.click_text("[↵] Sign and send", r"Sent\.|● donate")
 
 
 def step_to(terminal: Terminal, key: str, function: str, text: str) -> None:

@@ -23,7 +23,7 @@ async def test_letters_of_other_alphabets_are_keys_outside_fields(start_still: A
         assert app.screen.field.value == "ыη"
         await pilot.press("ctrl+ы", "я")
         assert app.screen.query_one(Input).value.endswith("я")
-        assert "Save  ↵" in app.get_text()
+        assert "[↵] Save" in app.get_text()
 
         await pilot.press("escape", "ก")
         await app.wait_until(lambda: "Switch your keyboard" in app.get_text())

@@ -54,7 +54,7 @@ async def tour(player, _):
             await player.advance(20)
     await player.advance(1)
     await player.press("enter")
-    await player.see("Continue the tour  ↵")
+    await player.see("[↵] Continue the tour")
     assert "Go on with" not in player.text
     await player.press("enter")
     await player.see("Watch your story  ↵")

@@ -238,7 +238,7 @@ async def test_a_demonstration_is_one_row_that_offers_its_replay_and_its_run(sav
     async with play(tmp_path, (80, 24), ("network",), scenario="classroom") as player:
         assert list_own(saves, player.session) == {"saved by you": ["Week 1"]}
         await player.press("o")
-        await player.see("saved at 0:10 · continued to 0:20", "Continue  f4", "Replay")
+        await player.see("saved at 0:10 · continued to 0:20", "[f4] Continue", "Replay")
         await player.press(key)
         await player.see("chainroom  Week 1")
         assert (player.session.replay is not None) == is_replay
@@ -322,7 +322,7 @@ async def test_all_buttons_fit_for_a_future_with_a_save(saves, tmp_path, width):
     async with play(tmp_path, (width, 24), ("network",)) as player:
         await player.press(*in_menu("Futures"), "up", "f2", "ctrl+u", *"calm", "enter")
         await player.see("Compare", "Replay  ", "Continue")
-        assert width < 80 or ("Replay  f4" in player.text and "Continue  ↵" in player.text)
+        assert width < 80 or ("[f4] Replay" in player.text and "[↵] Continue" in player.text)
 
 
 async def test_a_future_is_compared_by_mouse(saves, tmp_path):

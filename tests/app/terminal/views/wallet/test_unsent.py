@@ -112,6 +112,6 @@ async def test_all_buttons_fit_a_narrow_window(home):
         await fund_multisig(player)
         await sign_payment(player, "8")
         await player.pilot.resize_terminal(60, 24)
-        await player.see("Sign  s", "Copy  y", "File  w", "Paste  p", "Read  f", "Delete", "Send  ↵")
+        await player.see("[s] Sign", "[y] Copy", "[w] File", "[p] Paste", "[f] Read", "Delete", "[↵] Send")
         await player.click("Delete")
         await player.see("This deletes the payment")

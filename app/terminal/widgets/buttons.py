@@ -1,0 +1,78 @@
+"""The program's button, and the way it writes its key: ``[2] 24 words``."""
+
+from typing import Any, Final
+
+from textual.content import Content
+from textual.widgets import Button
+
+ENTER: Final = "↵"
+"""The key of a main button."""
+PADDING: Final = 2
+"""Width of a button beyond its label."""
+
+
+def write_label(title: str, key: str = "", *, is_ascii: bool = False) -> str:
+    """Return a title after its key, if it has one. The brackets set the key apart even without colour."""
+    if is_ascii and key == ENTER:
+        key = "enter"  # its stand-in would read as the key "<"
+    return f"[{key}] {title}" if key else title
+
+
+class KeyButton(Button):
+    """A flat button of one row. It only shows its key; whoever owns the button binds it."""
+
+    COMPONENT_CLASSES = {"key-button--key"}
+    SCOPED_CSS = False  # a rule begins with the application's class
+    DEFAULT_CSS = """
+    KeyButton { height: 1; min-width: 0; background: $panel; color: $foreground; text-wrap: nowrap; }
+    KeyButton > .key-button--key { color: $accent; text-style: bold; }
+    KeyButton:hover { background-tint: $foreground 12%; }
+    KeyButton.-active { tint: $background 30%; }
+    KeyButton:focus { text-style: bold underline; }
+    KeyButton:focus, KeyButton.-primary { background: $primary; color: auto; }
+    KeyButton.-warning { background: $warning; color: auto; }
+    KeyButton.-error { background: $error; color: auto; }
+    KeyButton:disabled { background: $panel; color: $muted; text-opacity: 100%; }
+    .-touched KeyButton.-tall-for-touch { height: 3; }
+    """
+
+    def __init__(self, title: str = "", key: str = "", *, is_tall_for_touch: bool = False, **options: Any) -> None:
+        """``title`` is plain text. ``options`` are those of Textual's button, such as ``variant`` and ``action``."""
+        super().__init__(Content(write_label(title, key)), **options)
+        self.set_class(is_tall_for_touch, "-tall-for-touch")
+        self.title = title
+        self.key = key
+        self._is_key_shown = True
+
+    def watch_flat(self, flat: bool) -> None:
+        """Take on neither of Textual's looks."""
+
+    def on_mount(self) -> None:
+        """Write the key with the application's glyphs."""
+        self.relabel(is_key_shown=self._is_key_shown)
+
+    def relabel(self, title: str | None = None, key: str | None = None, *, is_key_shown: bool = True) -> None:
+        """Change the title or the key. Where room is short, the key can be left to the key line."""
+        self.title = self.title if title is None else title
+        self.key = self.key if key is None else key
+        self._is_key_shown = is_key_shown
+        label = self._write_label(is_key_shown)
+        if label != str(self.label):
+            self.label = Content(label)
+            self.refresh(layout=True)
+
+    def measure(self, *, is_key_shown: bool = True) -> int:
+        """Return the width that the button needs."""
+        return Content(self._write_label(is_key_shown)).cell_length + PADDING
+
+    def _write_label(self, is_key_shown: bool) -> str:
+        is_ascii = getattr(self.app, "ascii_glyphs", False)
+        return write_label(self.title, self.key if is_key_shown else "", is_ascii=is_ascii)
+
+    def render(self) -> Content:
+        """Draw the key in its colour. On a filled or disabled button, that wouldn't be legible, so it is only bold."""
+        label = Content.from_text(self.label)
+        key_length = len(label.plain.removesuffix(self.title).rstrip()) if self.key else 0
+        is_filled = self.styles.auto_color
+        key_style = self.get_visual_style("key-button--key", partial=True)
+        return label.stylize("bold" if is_filled or self.disabled else key_style, 0, key_length)
