@@ -73,13 +73,7 @@ class ChainroomApp(NavigableProgram):
     .-touched .-tall TabBar, .-touched .-tall KeyHints { height: 2; }
     Input > .input--selection { background: $accent; color: auto; }
     Input > .input--placeholder { color: $muted; text-style: italic; }
-    Button.-textual-compact { background: $panel; }
-    Button.-textual-compact.-primary { background: $primary; color: auto; }
-    Button.-textual-compact:focus { text-style: bold reverse; }
-    Button:disabled, Button.-textual-compact.-primary:disabled {
-        background: $panel; color: $muted; text-opacity: 100%;
-    }
-    """  # notices get rows of their own, so they cover nothing; buttons are visible on every background
+    """  # notices get rows of their own, so they cover nothing
 
     def __init__(
         self,

@@ -115,7 +115,7 @@ class Learner:
             await self.press("i")
             await self.choose("Hint")
             column = self.read_column()
-        return re.split(r" (?:E|i|◌) (?!“)(?=[A-Z]|help|watch)", column.partition("Hint: ")[2])[0]
+        return re.split(r" (?:\[E\]|E|i|◌) (?!“)(?=[A-Z]|help|watch)", column.partition("Hint: ")[2])[0]
 
     async def solve_step(self) -> None:
         """Follow the last hint. In a challenge, it has no values, so take them from the author."""
@@ -124,12 +124,12 @@ class Learner:
         solved = len(progress.reached)
         if solved:
             assert progress.reached[-1].text in self.read_column()
-        if "E Continue" in self.read_column() and step.text not in self.read_column():
+        if "[E] Continue" in self.read_column() and step.text not in self.read_column():
             await self.press("E")
         column = self.read_column()
         assert step.text in column, f"step {solved + 1}: its text doesn't fit: {column}"
         assert step.task in column
-        assert f"E {step.button}" in column
+        assert f"[E] {step.button}" in column
         session = self.app.run_shown
         values = progress.fill_templates(step.solution, session.simulation.world, session.now_us)
         hint = await self.read_last_hint()

@@ -23,6 +23,7 @@ from app.terminal.shell.accessibility import takes_letters
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import Program
 from app.terminal.views.explorer.tampering import TamperPage
+from app.terminal.widgets.buttons import write_label
 from app.terminal.widgets.keys import build_key_link
 
 COLUMNS: Final = 24
@@ -30,7 +31,7 @@ COLUMNS: Final = 24
 LESSON, ANSWER, OWN, PAUSE = (get_key(get_command(name)) for name in ("go.lesson", "go.answer", "run.own", "run.pause"))
 OFFER: Final = "$accent"
 """The style of lines that begin with a key."""
-BUTTON: Final = "bold reverse $accent"
+BUTTON: Final = "bold reverse $primary"
 """The style of the one such line that leads on."""
 PROSE: Final = ""
 """The style of explanations, in which the terms of the glossary are links."""
@@ -133,7 +134,8 @@ def build_reminder(session: Session) -> Content | None:
     attempt = get_attempt(session)
     if attempt is None or not attempt.has_screen:
         return None
-    line = Content.assemble((f"{LESSON}  Back to the lesson ", BUTTON), " · ", (attempt.lesson.title, "bold"))
+    label = write_label("Back to the lesson", LESSON)
+    line = Content.assemble((f"{label} ", BUTTON), " · ", (attempt.lesson.title, "bold"))
     return line.stylize(Style.from_meta({"@click": "app.page('course.lesson:ask_lesson')"}))
 
 
@@ -206,7 +208,7 @@ def mark_setback(view: StepView) -> Part:
 
 
 def _build_button(label: str) -> Part:
-    return f"{ANSWER}  {label}".ljust(COLUMNS), BUTTON
+    return write_label(label, ANSWER).ljust(COLUMNS), BUTTON
 
 
 def _build_offer(session: Session, view: StepView, step: Step) -> list[Part]:
@@ -261,7 +263,8 @@ def _join(parts: Sequence[Part]) -> Content:
 
 def _build_paragraph(text: str, style: str) -> Content:
     if style in (OFFER, BUTTON):
-        return build_key_link(text, text.partition(" ")[0]).stylize(style)
+        key = ANSWER if style == BUTTON else text.partition(" ")[0]
+        return build_key_link(text, key).stylize(style)
     return link_terms(text) if style == PROSE else Content.styled(clean_lines(text), style)
 
 

@@ -21,6 +21,7 @@ from app.terminal.figures.layout import import_painter
 from app.terminal.figures.view import FigureView
 from app.terminal.shell.forms import Refused
 from app.terminal.shell.program import Program
+from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.pens import get_style
 from app.terminal.widgets.plain_input import PlainInput
@@ -35,7 +36,6 @@ class PlaygroundScreen(Screen[None]):
 
     DEFAULT_CSS = """
     PlaygroundScreen #play-tabs { height: 1; padding: 0 1; }
-    PlaygroundScreen #play-tabs Button { min-width: 6; width: auto; }
     PlaygroundScreen #play-tabs Button.-chosen { text-style: bold reverse; }
     PlaygroundScreen #play-lead { height: auto; padding: 1 1 0 1; color: $muted; }
     PlaygroundScreen .play-row { height: 1; padding: 0 1; }
@@ -44,7 +44,7 @@ class PlaygroundScreen(Screen[None]):
     PlaygroundScreen .play-row Input.-given { background: transparent; }
     PlaygroundScreen #play-boxes { height: auto; padding: 1 0 0 0; }
     PlaygroundScreen #play-buttons { height: auto; padding: 0 1; }
-    PlaygroundScreen #play-buttons Button { margin: 1 1 0 0; min-width: 8; width: auto; }
+    PlaygroundScreen #play-buttons Button { margin: 1 1 0 0; }
     PlaygroundScreen #play-verdict { height: auto; padding: 1 1 0 1; color: $error; text-style: bold; }
     PlaygroundScreen #play-answer { height: auto; padding: 1 1 0 1; }
     PlaygroundScreen FigureView { margin: 1 1 0 1; max-height: 20; }
@@ -87,7 +87,7 @@ class PlaygroundScreen(Screen[None]):
         """Yield tabs, input fields, buttons, output and figure."""
         with Horizontal(id="play-tabs"):
             for index, playground in enumerate(PLAYGROUNDS):
-                yield Button(playground.tab, id=f"play-tab-{index}", compact=True)
+                yield KeyButton(playground.tab, id=f"play-tab-{index}")
         with VerticalScroll(can_focus=False):
             yield Static(id="play-lead", markup=False)
             yield VerticalScroll(id="play-boxes", can_focus=False)
@@ -132,7 +132,7 @@ class PlaygroundScreen(Screen[None]):
             field.can_focus = not (self._is_puzzle and box.key in self._wanted.given)
             field.set_class(not field.can_focus, "-given")
             await boxes.mount(Horizontal(Label(box.label, markup=False), field, classes="play-row"))
-        await buttons.mount(*(Button(words, id=f"play-do-{key}", compact=True) for key, words in playground.buttons))
+        await buttons.mount(*(KeyButton(words, id=f"play-do-{key}") for key, words in playground.buttons))
         press = [f"ctrl+g {words}" for _, words in playground.buttons[:1]]
         hint = " · ".join(("enter next field", "f2 next playground", *press, "esc back"))
         if self._is_puzzle:

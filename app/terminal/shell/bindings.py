@@ -1,16 +1,13 @@
 """Key bindings and buttons for the commands in the registry."""
 
-from typing import Final
-
 from textual import events
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.containers import Horizontal
-from textual.content import Content
 from textual.widget import Widget
-from textual.widgets import Button
 
 from app.base.commands import get_command, get_key, iter_commands, list_directions
+from app.terminal.widgets.buttons import GAP, KeyButton
 
 
 def get_bindings(scope: str) -> list[BindingType]:
@@ -23,16 +20,12 @@ def get_bindings(scope: str) -> list[BindingType]:
     ]
 
 
-PADDING: Final = 3
-"""Width of a button beyond its text."""
-
-
 class CommandButtons(Horizontal):
     """A button for each command of a page, which presses the command's key."""
 
     DEFAULT_CSS = """
     CommandButtons { height: 1; padding: 0 1; }
-    CommandButtons Button { margin-right: 1; min-width: 8; width: auto; }
+    CommandButtons Button { margin-right: 1; }
     """
 
     def __init__(self, scope: str, *before: Widget, also: tuple[str, ...] = ()) -> None:
@@ -43,10 +36,10 @@ class CommandButtons(Horizontal):
     def compose(self) -> ComposeResult:
         for spec in self._commands:
             if not spec.back_key:
-                yield Button(
-                    f"{spec.title} ({get_key(spec)})",
+                yield KeyButton(
+                    spec.title,
+                    get_key(spec),
                     id=spec.id.replace(".", "-"),
-                    compact=True,
                     tooltip=spec.help,
                     action=f"app.simulate_key({spec.key.partition(',')[0]!r})",
                 )
@@ -54,7 +47,7 @@ class CommandButtons(Horizontal):
     def on_resize(self, event: events.Resize) -> None:
         """Hide buttons that don't fit. Their keys still work. Which ones are displayed at all is up to the page."""
         room = event.size.width
-        for button in self.query(Button):
+        for button in self.query(KeyButton):
             if button.display:
-                room -= max(8, Content.from_text(button.label).cell_length + PADDING)
+                room -= button.measure() + GAP
             button.visible = room >= 0

@@ -35,6 +35,7 @@ from app.terminal.shell.forms import TAB_BINDINGS
 from app.terminal.wallet_dialogs.dialogs import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, FeePicker, Line, Lines
+from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.views.wallet.balances import Balance
@@ -109,7 +110,7 @@ class SendForm(Vertical):
     SendForm #send-to { width: 26; }
     SendForm #send-amount { width: 18; }
     SendForm #send-memo { max-width: 40; }
-    SendForm Button { height: 1; min-width: 5; width: auto; border: none; padding: 0 1; margin-left: 1; }
+    SendForm Button { min-width: 5; margin-left: 1; }
     SendForm Lines { height: 1; width: 1fr; }
     SendForm #send-name, SendForm #send-wait { margin-left: 2; }
     SendForm FeePicker { height: 1; width: 46; max-width: 66%; }
@@ -119,7 +120,6 @@ class SendForm(Vertical):
     SendForm #send-last { height: 2; }
     SendForm #send-problem { width: 1fr; height: 2; color: $error; }
     SendForm #send-problem.-hindrance { color: $warning; }
-    SendForm #send-review { min-width: 21; }
     """
     BINDINGS = [
         bind("escape", "app.focus('wallet-history')", "send.leave", "Leave the form without clearing it"),
@@ -154,13 +154,13 @@ class SendForm(Vertical):
             yield Label("to")
             suggester = NameSuggester(self._find_completion)
             yield RecipientInput(placeholder="name, address or link", suggester=suggester, id="send-to", compact=True)
-            yield Button("▾", id="send-pick", compact=True, tooltip="Select a known recipient (down)")
+            yield KeyButton("▾", id="send-pick", tooltip="Select a known recipient (down)")
             yield Lines(id="send-name")
         with Horizontal():
             yield Label("amount")
             yield PlainInput(placeholder=COINS_HINT, id="send-amount", compact=True)
-            yield Button("▾", id="send-unit", compact=True, tooltip="Select coins or a token (down)")
-            yield Button("max", id="send-max", compact=True, tooltip="Everything you can send after fees")
+            yield KeyButton("▾", id="send-unit", tooltip="Select coins or a token (down)")
+            yield KeyButton("max", id="send-max", tooltip="Everything you can send after fees")
             yield Label("memo", classes="second")
             yield PlainInput(placeholder="public", id="send-memo", compact=True, max_length=256, select_on_focus=False)
         with Horizontal():
@@ -172,10 +172,10 @@ class SendForm(Vertical):
             yield Lines(id="send-after")
         with Horizontal(id="send-outage"):
             yield Static(id="send-why", markup=False)
-            yield Button(f"Heal {HEAL_KEY}", id="send-heal", compact=True, tooltip=f"Heal the network ({HEAL_KEY})")
+            yield KeyButton("Heal", HEAL_KEY, id="send-heal", tooltip=f"Heal the network ({HEAL_KEY})")
         with Horizontal(id="send-last"):
             yield Static(id="send-problem", markup=False)
-            yield Button("Review and sign ↵", id="send-review", compact=True, variant="primary")
+            yield KeyButton("Review and sign", ENTER, id="send-review", variant="primary")
 
     # What is shown ---------------------------------------------------------------------------------------------------
 

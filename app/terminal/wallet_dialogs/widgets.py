@@ -10,13 +10,15 @@ from app.base.models import Tone
 from app.base.text import clean, cut
 from app.run.payments.fee_estimates import FeeChoice
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.buttons import GAP, draw_button, measure_offer
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
 from app.terminal.widgets.keys import Offer, bind
 from app.views.wallet.payment_history import format_fee
 
 Span = tuple[str, Tone]
 """A text and its tone."""
-Line = Sequence[Span]
+Line = Sequence[Span | Offer]
+"""An offer is drawn as a button, or not at all if it doesn't fit."""
 HEAL_KEY: Final = "f4"
 """Not a letter, which a field would take."""
 
@@ -39,14 +41,17 @@ class Lines(CanvasWidget):
         """Draw one line per row."""
         for y, line in enumerate(self.lines[: canvas.height]):
             x = 0
-            for text, tone in line:
-                shown = cut(clean(text, 400), max(0, canvas.width - x))
-                offer = text if isinstance(text, Offer) else None
-                x = canvas.put(x, y, shown, tone, offer)
+            for part in line:
+                room = max(0, canvas.width - x)
+                if not isinstance(part, Offer):
+                    text, tone = part
+                    x = canvas.put(x, y, cut(clean(text, 400), room), tone)
+                elif measure_offer(part) <= room:
+                    x = draw_button(canvas, x, y, part) + GAP
 
     def get_text(self) -> str:
         """Return the lines as plain text."""
-        return "\n".join("".join(text for text, _ in line) for line in self.lines)
+        return "\n".join("".join(part if isinstance(part, Offer) else part[0] for part in line) for line in self.lines)
 
 
 class FeePicker(LinesWidget, CanvasWidget, can_focus=True):

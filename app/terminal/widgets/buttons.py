@@ -1,14 +1,20 @@
 """The program's button, and the way it writes its key: ``[2] 24 words``."""
 
+from collections.abc import Sequence
 from typing import Any, Final
 
 from textual.content import Content
 from textual.widgets import Button
 
+from app.terminal.widgets.canvas import Canvas
+from app.terminal.widgets.keys import Offer
+
 ENTER: Final = "↵"
 """The key of a main button."""
 PADDING: Final = 2
 """Width of a button beyond its label."""
+GAP: Final = 1
+"""Cells between two buttons in a row."""
 
 
 def write_label(title: str, key: str = "", *, is_ascii: bool = False) -> str:
@@ -76,3 +82,23 @@ class KeyButton(Button):
         is_filled = self.styles.auto_color
         key_style = self.get_visual_style("key-button--key", partial=True)
         return label.stylize("bold" if is_filled or self.disabled else key_style, 0, key_length)
+
+
+def fit_row(buttons: Sequence[KeyButton], width: int) -> None:
+    """Leave out keys, beginning with the last button's, until a row of buttons fits."""
+    excess = sum(button.measure() + GAP for button in buttons) - GAP - width
+    for button in reversed(buttons):
+        button.relabel(is_key_shown=excess <= 0)
+        excess -= button.measure() - button.measure(is_key_shown=False)
+
+
+def measure_offer(offer: Offer) -> int:
+    """Return the width of the button that ``draw_button`` draws."""
+    return len(write_label(offer.text, offer.key)) + PADDING
+
+
+def draw_button(canvas: Canvas, x: int, y: int, offer: Offer) -> int:
+    """Draw an offer on a canvas, as a ``KeyButton`` looks. Return the column after it."""
+    label = write_label(offer.text, offer.key)
+    x = canvas.put(x, y, f" {label.removesuffix(offer.text)}", "button-key", offer)
+    return canvas.put(x, y, f"{offer.text} ", "button", offer)

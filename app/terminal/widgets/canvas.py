@@ -203,7 +203,7 @@ class PaintedWidget(Widget):
     def on_click(self, event: events.Click) -> None:
         entity = self.get_entity_at(event)
         if isinstance(entity, Offer):
-            self.app.call_later(self.app.run_action, f"press({entity[0]!r})")
+            self.app.call_later(self.app.run_action, f"press({entity.key!r})")
         elif entity is not None and not self.choose(entity):
             self.action_open()
 

@@ -2,10 +2,10 @@
 
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
-from textual.content import Content
-from textual.widgets import Button, Static
+from textual.widgets import Static
 
 from app.base.models import Invitation
+from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.keys import build_way_back
 
 
@@ -16,7 +16,7 @@ class InvitationBar(Horizontal):
     InvitationBar { height: auto; padding: 0 1; background: $surface; border-left: thick $primary; }
     InvitationBar > Static { width: 1fr; height: auto; margin-right: 2; color: $foreground; }
     InvitationBar > Vertical { width: auto; height: auto; }
-    InvitationBar Button { width: auto; min-width: 18; padding: 0 1; text-style: bold; }
+    InvitationBar Button { min-width: 18; }
     InvitationBar Vertical Static { width: auto; padding: 0 2; link-color: $muted; link-style: none; }
     """
 
@@ -28,7 +28,7 @@ class InvitationBar(Horizontal):
         """Yield the text beside the button and the way out."""
         yield Static(id="invitation-text", markup=False)
         with Vertical():
-            button = Button(variant="primary", compact=True, action="app.tour('take')")
+            button = KeyButton(key=ENTER, variant="primary", action="app.tour('take')")
             button.can_focus = False
             yield button
             yield Static(build_way_back("esc leave tour", "app.tour('leave')"))
@@ -46,7 +46,6 @@ class InvitationBar(Horizontal):
     def _fill(self) -> None:
         invitation = self.invitation
         self.query_one("#invitation-text", Static).update(invitation.text)
-        button = self.query_one(Button)
-        button.label = Content(f"{invitation.button}  ↵")
+        button = self.query_one(KeyButton)
+        button.relabel(invitation.button)
         button.display = bool(invitation.button)
-        button.refresh(layout=True)

@@ -18,6 +18,15 @@ class Offer(str):
 
     __slots__ = ()
 
+    @property
+    def key(self) -> str:
+        return self[0]
+
+    @property
+    def text(self) -> str:
+        """What the key does."""
+        return self[1:].strip()
+
 
 def find_offer(text: str, index: int) -> Offer | None:
     """Return the key that a text names at a place."""

@@ -190,7 +190,7 @@ def pay_and_follow(user: Newcomer) -> None:
     user.choose_in_menu("Send coins", "f10 menu")
     user.fill({"name, address": "Omar", "coins, or": "25"})
     user.terminal.wait_for("+25")
-    user.press_button("Review and sign ↵", "Sign and send")
+    user.press_button("[↵] Review and sign", "Sign and send")
     user.press_button("Sign and send", "spreading")
     user.terminal.wait_until(lambda shown: MINED.search(shown) is not None, "no block took it")
     assert "Refused" not in user.terminal.read()

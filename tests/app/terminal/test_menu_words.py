@@ -155,5 +155,5 @@ async def test_the_tour_can_be_taken_again_from_any_run(start_still: Any) -> Non
         await pilot.press(*in_menu("tour"))
         await app.wait_until(lambda: app.run_shown.simulation.scenario.name == "sandbox")
         app.play(0)
-        await app.wait_until(lambda: f"{app.tour.scene.button}  ↵" in app.get_text())
+        await app.wait_until(lambda: f"[↵] {app.tour.scene.button}" in app.get_text())
         assert app.tour.scene.step is Step.KEY

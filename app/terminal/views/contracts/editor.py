@@ -9,7 +9,7 @@ from typing import Final
 from textual import on, work
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
-from textual.widgets import Button, Input, Select, Static, TextArea
+from textual.widgets import Input, Select, Static, TextArea
 
 from app.base.background import run_beside
 from app.base.models import Choice
@@ -24,6 +24,7 @@ from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
 from app.terminal.shell.program import Program
 from app.terminal.views.contracts.compiling import compile_and_choose
 from app.terminal.views.contracts.source_area import EXAMPLES, SourceArea
+from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.filtering_list import DropDown
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
@@ -61,7 +62,7 @@ class ContractEditor(Modal[NewContract]):
     ContractEditor Input, ContractEditor Input:focus {
         width: 1fr; max-width: 30; height: 1; border: none; margin-left: 2; padding: 0 1; background: $panel;
     }
-    ContractEditor Button { height: 1; min-width: 9; border: none; margin-left: 2; }
+    ContractEditor Button { margin-left: 1; }
     ContractEditor #editor-problem { height: auto; max-height: 6; color: $error; }
     ContractEditor #editor-problem.-progress { color: $muted; }
     """
@@ -108,8 +109,8 @@ class ContractEditor(Modal[NewContract]):
             with Horizontal():
                 yield self._languages
                 yield PlainInput(self._proposed_name, id="editor-name", placeholder="name", compact=True)
-                yield Button("Compile", id="editor-compile", compact=True, variant="primary", action="screen.compile")
-                yield Button("Leave", id="editor-leave", compact=True, action="screen.close")
+                yield KeyButton("Compile", "ctrl+r", id="editor-compile", variant="primary", action="screen.compile")
+                yield KeyButton("Leave", "esc", id="editor-leave", action="screen.close")
             self._area.tab_behavior = "indent"
             yield self._area
             yield Static(id="editor-problem", markup=False)

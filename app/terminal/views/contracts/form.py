@@ -19,6 +19,7 @@ from app.base.commands import name_key
 from app.base.models import Tone
 from app.base.text import clean
 from app.run.contracts.values import get_placeholder, iter_fields, name_type
+from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.terminal.widgets.run_memory import OfRun
@@ -63,9 +64,9 @@ class ContractForm(Vertical):
     ContractForm Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
     ContractForm #form-caller { height: 1; margin-bottom: 1; }
     ContractForm #form-caller Label { margin-right: 1; color: $muted; }
-    ContractForm #form-from { max-width: 24; text-wrap: nowrap; text-overflow: ellipsis; }
+    ContractForm #form-from { max-width: 24; margin-right: 2; text-overflow: ellipsis; }
     ContractForm #form-buttons { height: 1; margin-bottom: 1; }
-    ContractForm Button { height: 1; min-width: 7; width: auto; border: none; padding: 0 1; margin-right: 2; }
+    ContractForm Button { margin-right: 1; }
     ContractForm #form-title { text-style: bold; height: auto; margin-bottom: 1; }
     ContractForm #form-warning { display: none; height: auto; color: $warning; }
     ContractForm #form-answer { height: auto; }
@@ -97,14 +98,14 @@ class ContractForm(Vertical):
             yield Vertical(id="form-args")
             with Horizontal(id="form-caller"):
                 yield Label("from")
-                yield Button(id="form-from", compact=True)
+                yield KeyButton(id="form-from")
                 yield Label("when")
                 yield PlainInput(placeholder="now, or try in 3 days", id="form-when", compact=True)
             with Horizontal(id="form-buttons"):
-                yield Button("Ask", id="form-ask", compact=True)
-                yield Button("Try", id="form-try", compact=True)
-                yield Button("Sign and send …", id="form-send", compact=True, variant="primary")
-                yield Button("Step through", id="form-debug", compact=True)
+                yield KeyButton("Ask", id="form-ask")
+                yield KeyButton("Try", id="form-try")
+                yield KeyButton("Sign and send …", id="form-send", variant="primary")
+                yield KeyButton("Step through", id="form-debug")
             yield Static(id="form-answer", markup=False)
 
     def show(self, functions: tuple[Function, ...], subject: object = None) -> None:
@@ -229,11 +230,10 @@ class ContractForm(Vertical):
 
     def show_sender(self, name: str) -> None:
         """Show who calls. An answer holds only for the account that got it."""
-        button = self.query_one("#form-from", Button)
-        label = Content(f"{clean(name, 18)} ▾")
-        if str(button.label) != str(label):
-            button.label = label
-            button.refresh(layout=True)
+        button = self.query_one("#form-from", KeyButton)
+        title = f"{clean(name, 18)} ▾"
+        if button.title != title:
+            button.relabel(title)
             self.answer("")
 
     def forget_refusal(self) -> None:

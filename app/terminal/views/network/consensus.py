@@ -12,7 +12,7 @@ from textual import events, getters, on
 from textual.actions import SkipAction
 from textual.app import ComposeResult
 from textual.containers import Horizontal
-from textual.widgets import Button, Static
+from textual.widgets import Static
 
 from app.base.commands import get_command, get_key, name_keys
 from app.base.entities import Entity
@@ -34,6 +34,7 @@ from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.network.diagram import DiagramPage
 from app.terminal.wallet_dialogs.pay import review_and_send
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
@@ -84,7 +85,7 @@ class ConsensusPage(Panels, RunScreen):
     ConsensusPage #consensus-tally { height: 17; padding: 0 1; }
     ConsensusPage.-folded #consensus-tally { height: 1fr; }
     ConsensusPage .buttons { height: 1; padding: 0 1; }
-    ConsensusPage .buttons Button { margin-right: 1; min-width: 8; width: auto; }
+    ConsensusPage .buttons Button { margin-right: 1; }
     ConsensusPage #consensus-chosen { width: auto; margin-right: 1; color: $muted; }
     """
 
@@ -111,14 +112,16 @@ class ConsensusPage(Panels, RunScreen):
         with Horizontal(id="consensus-buttons", classes="buttons"):
             yield Static(id="consensus-chosen", markup=False)
             for index in range(MAX_BUTTONS):
-                yield Button("", id=f"change-{index}", action=f"screen.begin({index})", compact=True)
+                yield KeyButton(id=f"change-{index}", action=f"screen.begin({index})")
         with Horizontal(id="consensus-links", classes="buttons"):
-            label = f"Messages ({DIAGRAM_KEY})"
-            yield Button(label, id="consensus-diagram", action="screen.diagram", compact=True, tooltip=DIAGRAM_HELP)
+            yield KeyButton(
+                "Messages", DIAGRAM_KEY, id="consensus-diagram", action="screen.diagram", tooltip=DIAGRAM_HELP
+            )
             for spec in map(get_command, LINKS):
                 name = spec.id.replace(".", "-")
-                label = f"{spec.title} ({get_key(spec)})" if spec.key else spec.title
-                yield Button(label, id=name, action=spec.action, compact=True, tooltip=spec.help)
+                yield KeyButton(
+                    spec.title, get_key(spec) if spec.key else "", id=name, action=spec.action, tooltip=spec.help
+                )
 
     def on_mount(self) -> None:
         """Size the members' columns to the rows that scroll into view."""
@@ -157,12 +160,11 @@ class ConsensusPage(Panels, RunScreen):
         self.query_one("#consensus-chosen", Static).update(f"{name_node(self.app.world, self.get_node())}:")
         self._changes = tuple(list_changes(session.simulation.world, self.get_node(), session.cursor_us))
         for index in range(MAX_BUTTONS):
-            button = self.query_one(f"#change-{index}", Button)
+            button = self.query_one(f"#change-{index}", KeyButton)
             button.display = index < len(self._changes)
             if button.display and button.tooltip != (change := self._changes[index]).help:
-                button.label = change.title
+                button.relabel(change.title)
                 button.tooltip = change.help
-                button.refresh(layout=True)  # the width depends on the label
 
     def get_panels(self) -> list[Panel]:
         """Return the tally and its details, in the order in which they are turned to."""

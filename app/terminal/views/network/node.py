@@ -4,15 +4,14 @@ from typing import Final
 
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
-from textual.widgets import Button
 
-from app.base.commands import name_key
 from app.base.entities import Entity
 from app.run.session import Session
 from app.terminal.shell.bindings import CommandButtons, get_bindings
 from app.terminal.shell.live_strip import LiveStrip
 from app.terminal.shell.panels import Choosing
 from app.terminal.shell.run_screen import RunScreen
+from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.node_panel import NodePanel
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.network.node import (
@@ -109,7 +108,7 @@ class NodePage(Choosing, RunScreen):
     def _show_buttons(self, session: Session) -> None:
         self.query_one("#do-mine").display = self.app.offers("do.mine")
         for name, (title, _) in list_switches(session, self.node).items():
-            self.query_one(f"#node-{name}", Button).label = f"{title} ({name_key(f'node.{name}')})"
+            self.query_one(f"#node-{name}", KeyButton).relabel(title)
 
     def get_subject(self) -> Entity | None:
         """Return the node."""

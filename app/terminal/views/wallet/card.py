@@ -5,7 +5,6 @@ from typing import Final
 from app.base.background import IS_POSSIBLE
 from app.base.commands import name_key
 from app.base.formatting import format_amount
-from app.base.models import Tone
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.persistence import PERSISTENCE
 from app.base.text import wrap
@@ -14,12 +13,15 @@ from app.terminal.views.wallet.figure import CRAMPED_CELLS
 from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.widgets import Line, Span
+from app.terminal.widgets.buttons import measure_offer
 from app.terminal.widgets.keys import Offer
 from app.views.wallet.balances import AccountView
 from app.views.wallet.payment_history import describe_keys
 from app.views.wallet.wallet import Wallets
 
 NOT_SAVED: Final = "Not saved: changes will be lost when this tab closes."
+KEEP: Final = Offer("w Keep it")
+FRAME_CELLS: Final = 4
 
 
 def build_card(
@@ -35,9 +37,9 @@ def build_card(
 ) -> list[Line]:
     """Return the lines below the balances. ``tokens`` are those that have no room there."""
     address = write_account(account, app.ledger)
-    copying = _offer("y copy", "Q show QR") if width >= 80 and account == app.account else []
+    copying = _offer("y Copy", "Q QR") if width >= 80 and account == app.account else []
     can_pay = is_live and is_own and not account.is_watch_only
-    paying = _offer("s send", "f get coins", tone="tab") if can_pay and not is_sending else []
+    paying = _offer("s Send", "f Get coins") if can_pay and not is_sending else []
     listed = " · ".join(f"{token.whole}{token.fraction} {token.label}" for token in tokens)
     more: list[Line] = [[("tokens    ", "muted"), (listed, "strong")]] if tokens else []
     if app.wallets.is_one_of_several and is_own:
@@ -46,7 +48,9 @@ def build_card(
         more.append([("keys      ", "muted"), (describe_keys(account), "text")])
     if app.wallets.throwaway is not None and is_own:
         when = "you quit" if IS_POSSIBLE else "you reload or quit"
-        more.append([(f"This account will be lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
+        warning: Span = (f"This account will be lost when {when}. ", "pending")
+        has_room = len(warning[0]) + measure_offer(KEEP) <= width - FRAME_CELLS
+        more += [[warning, KEEP]] if has_room else [[warning], [KEEP]]
     elif PERSISTENCE.problem:
         more.append([(NOT_SAVED, "bad")])
     return [
@@ -83,7 +87,6 @@ def build_invitation(wallets: Wallets, *, is_mirror: bool) -> list[Line]:
     return [[(first, "bad" if problem else "strong")], *lines]
 
 
-def _offer(*texts: str, tone: Tone = "muted") -> list[Span]:
-    """Return texts that begin with a key, which a click on them presses."""
-    gap: Span = ("   ", "muted")
-    return [span for text in texts for span in (gap, (Offer(text), tone))]
+def _offer(*texts: str) -> Line:
+    """Return buttons for texts that begin with a key."""
+    return [("  ", "muted"), *map(Offer, texts)]

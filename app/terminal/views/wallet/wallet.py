@@ -35,8 +35,8 @@ from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.wallet.accounts import get_coins
-from app.terminal.views.wallet.card import build_card, build_invitation
-from app.terminal.views.wallet.figure import CRAMPED_CELLS, TIGHT_CELLS, Balances
+from app.terminal.views.wallet.card import FRAME_CELLS, build_card, build_invitation
+from app.terminal.views.wallet.figure import CRAMPED_CELLS, Balances
 from app.terminal.views.wallet.history import ELSEWHERE, NO_PAYMENTS, PaymentHistory
 from app.terminal.wallet_dialogs.dialogs import ContactDialog, list_recipients
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -52,6 +52,7 @@ from app.terminal.wallet_dialogs.pay import (
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Lines
+from app.terminal.widgets.buttons import KeyButton, fit_row
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind, build_key_link
 from app.terminal.widgets.run_memory import OfRun
@@ -71,7 +72,6 @@ from chain.ledger.actions import Transfer
 OF_AUTHOR: Final = "This account belongs to the caption's author. You can only view it."
 FORM_ROWS: Final = 7
 """With its heading."""
-FRAME_CELLS: Final = 4
 SIDE_CELLS: Final = 42
 LIST_ROWS: Final = 11
 ROOMY_ROWS: Final = 28
@@ -99,16 +99,11 @@ class WalletView(Panels, View):
     WalletView #wallet-history, WalletView #wallet-numbers { height: 1fr; }
     WalletView #wallet-divider { height: 1; color: $muted; text-wrap: nowrap; }
     WalletView #wallet-actions, WalletView > #wallet-tools { height: 1; }
-    WalletView #wallet-actions Button, WalletView > #wallet-tools Button {
-        height: 1; min-width: 4; width: auto; border: none; padding: 0 1; margin-right: 1;
-    }
-    WalletView.-tight > #wallet-tools Button { padding: 0; margin: 0; }
+    WalletView .buttons KeyButton { margin-right: 1; }
     WalletView.-cramped #do-search { display: none; }
     WalletView #wallet-none { display: none; align: center middle; height: 1fr; padding: 0 1; }
     WalletView #wallet-none Lines { width: 68; max-width: 100%; height: 6; }
     WalletView #wallet-none Horizontal { width: auto; height: auto; }
-    WalletView #wallet-none Button { margin-right: 1; }
-    WalletView.-tight #wallet-none Button { margin: 0; min-width: 4; padding: 0; }
     WalletView.-formless #wallet-divider, WalletView.-formless #wallet-send { display: none; }
     WalletView.-authors #wallet-actions, WalletView.-authors > #wallet-tools { visibility: hidden; }
     WalletView.-none > * { display: none; }
@@ -140,11 +135,11 @@ class WalletView(Panels, View):
                     empty=f"Press {name_key('wallet.contact')} to add one",
                 )
                 yield FieldList(id="wallet-numbers", classes="panel")
-                with Horizontal(id="wallet-actions"):
+                with Horizontal(id="wallet-actions", classes="buttons"):
                     key = name_key("wallet.add")
-                    yield _build_button(f"+ account {key}", key, tooltip=f"Add an account ({key})")
-                    yield _build_button("restore r", "r", tooltip="Restore from a recovery phrase (r)")
-                    yield _build_button("lock l", "l", id="do-lock", tooltip="Lock or unlock (l)")
+                    yield _build_button("+ Account", key, tooltip=f"Add an account ({key})")
+                    yield _build_button("Restore", "r", tooltip="Restore from a recovery phrase (r)")
+                    yield _build_button("Lock", "l", id="do-lock", tooltip="Lock or unlock (l)")
             with Vertical(id="wallet-main", classes="panel"):
                 yield Balances()
                 yield Lines(id="wallet-card")
@@ -152,28 +147,27 @@ class WalletView(Panels, View):
                 yield SendForm(id="wallet-send")
         # the entry: in a field of the form, keys such as f would be typed
         yield PaymentHistory(id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
-        with Horizontal(id="wallet-tools"):
-            yield _build_button("speed up u", "u", id="do-speed-up", disabled=True, tooltip="Offer a higher fee (u)")
+        with Horizontal(id="wallet-tools", classes="buttons"):
+            yield _build_button("Speed up", "u", id="do-speed-up", disabled=True, tooltip="Offer a higher fee (u)")
             yield _build_button(
-                "cancel x", "x", id="do-cancel", disabled=True, tooltip="Replace it with a payment to yourself (x)"
+                "Cancel", "x", id="do-cancel", disabled=True, tooltip="Replace it with a payment to yourself (x)"
             )
-            yield _build_button("label n", "n", tooltip="Add a private note (n)")
-            yield Button(
-                "search",
-                compact=True,
+            yield _build_button("Label", "n", tooltip="Add a private note (n)")
+            yield KeyButton(
+                "Search",
                 action="app.press('“Search history”')",
                 id="do-search",
                 tooltip="Filter the payments",
             )
-            yield _build_button("several +", "plus", tooltip="Pay several recipients at once (+)")
-            yield _build_button("more e", "e", tooltip="Wallets, backups, messages … (e)")
+            yield _build_button("Several", "+", tooltip="Pay several recipients at once (+)")
+            yield _build_button("More", "e", tooltip="Wallets, backups, messages … (e)")
         with Vertical(id="wallet-none"):
             yield Lines(id="wallet-invitation")
-            with Horizontal():
-                yield _build_button("Get coins f", "f", compact=False, variant="primary")
-                yield _build_button("Make a wallet w", "w", compact=False)
-                yield _build_button("Restore r", "r", compact=False)
-                yield _build_button("More e", "e", compact=False)
+            with Horizontal(classes="buttons"):
+                yield _build_button("Get coins", "f", is_tall_for_touch=True, variant="primary")
+                yield _build_button("Make a wallet", "w", is_tall_for_touch=True)
+                yield _build_button("Restore", "r", is_tall_for_touch=True)
+                yield _build_button("More", "e", is_tall_for_touch=True)
 
     def get_panels(self) -> list[Panel]:
         """Return all panels except the history, which is always visible."""
@@ -237,10 +231,10 @@ class WalletView(Panels, View):
                 "-none": account is None,
                 "-formless": lent is not None or (self._is_folded and not self._is_sending),
                 "-authors": self.app.authors_account is not None,
-                "-tight": width < TIGHT_CELLS,
                 "-cramped": width < CRAMPED_CELLS,
             }
         )
+        self._fit_buttons(width)
         if account is None:
             is_mirror = self.app.is_following and session.send is None  # a class's terminals have their own wallets
             self.query_one("#wallet-invitation", Lines).show(build_invitation(wallets, is_mirror=is_mirror))
@@ -261,6 +255,12 @@ class WalletView(Panels, View):
         self._show_replacing()
         self.fold()
 
+    def _fit_buttons(self, width: int) -> None:
+        if self.is_new("width", width):
+            tools = self.query("#wallet-tools KeyButton").results(KeyButton)
+            fit_row([button for button in tools if button.id != "do-search" or width >= CRAMPED_CELLS], width)
+            fit_row([*self.query("#wallet-none KeyButton").results(KeyButton)], width - 2)
+
     def _show_side(
         self, accounts: tuple[WalletAccount, ...], views: list[AccountView], chosen: WalletAccount, holders: Holders
     ) -> None:
@@ -279,7 +279,7 @@ class WalletView(Panels, View):
         if self.is_new("contacts", contacts):
             self.contacts.show(len(contacts), contacts.__getitem__)
         if self.is_new("lock", wallets.is_locked):
-            self.query_one("#do-lock", Button).label = "unlock l" if wallets.is_locked else "lock l"
+            self.query_one("#do-lock", KeyButton).relabel("Unlock" if wallets.is_locked else "Lock")
             if wallets.has_timed_out:
                 self.app.show_notice(
                     f"The {wallets.noun} locked itself after a period of inactivity. Press "
@@ -474,6 +474,6 @@ class WalletView(Panels, View):
             super().open_chosen()
 
 
-def _build_button(text: str, key: str, *, compact: bool = True, **options: Any) -> Button:
+def _build_button(title: str, key: str, **options: Any) -> KeyButton:
     """Return a button that simulates a key press."""
-    return Button(text, compact=compact, action=f"app.simulate_key({key!r})", **options)
+    return KeyButton(title, key, action=f"app.simulate_key({key!r})", **options)

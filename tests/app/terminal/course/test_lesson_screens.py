@@ -33,7 +33,7 @@ async def test_homework_is_solved_alone_after_setbacks(sample: Lesson, still_app
         assert "a whole number from 0 to 9" in learner.app.get_text()
         await learner.follow("Type “5”. Press Enter. Choose “Five seconds”.")
         await learner.wait_for_outcome(0)
-        assert "✗ 12 members were running. E Try again" in learner.read_column()
+        assert "✗ 12 members were running. [E] Try again" in learner.read_column()
         await learner.follow(RIGHT)
         await learner.wait_for_outcome(0)
         assert len(learner.app.run_shown.simulation.log) == 1, "the failed attempt is gone"

@@ -39,7 +39,7 @@ async def test_stray_keys_change_nothing_and_the_program_is_one_key_away(fees, s
         assert (session.changes, session.now_us) == before
         assert "step 1 of" in learner.read_screen()
         await learner.press("escape", "4")
-        assert "i Back to the lesson" in await show(learner)
+        assert "[i] Back to the lesson" in await show(learner)
         assert fees.step[0].task not in learner.read_screen()
         await learner.press("i")
         assert (learner.attempt.entries["tip"], len(learner.app.screen_stack)) == ("77", 2)

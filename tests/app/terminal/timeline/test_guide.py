@@ -33,12 +33,12 @@ def begun(home):
 
 async def wait_for_offer(player, title):
     player.session.is_playing = True
-    await player.advance_until(lambda: f"{title}  ↵" in player.text)
+    await player.advance_until(lambda: f"[↵] {title}" in player.text)
 
 
 async def pay_and_cut(player):
     player.app.wallets.unlock(Secret(PASSWORD))
-    await player.click("Get coins  ↵")
+    await player.click("[↵] Get coins")
     await wait_for_offer(player, "Pay Omar 5 coins")
     await player.press("2", "enter")  # from another view
     await player.expect(ReviewDialog)
@@ -94,7 +94,7 @@ async def test_after_a_restart_a_new_key_makes_the_next_payment(home):
     async with play(home, SIZE, VIEWS) as player:
         await wait_for_offer(player, "Make a key")
         await player.press("enter")
-        await player.see("Your throwaway key", "Cut the network and pay again  ↵")
+        await player.see("Your throwaway key", "[↵] Cut the network and pay again")
         await player.press("enter")
         await player.see("You pay 5 CR to Mei")
         assert find_active(player.app.world)
@@ -118,7 +118,7 @@ async def test_escape_ends_the_tour_for_good(home):
         await player.press("enter")
         await player.see("Your throwaway key")
         await player.press("escape")
-        await player.see("Pay Omar 5 coins  ↵")
+        await player.see("[↵] Pay Omar 5 coins")
         await player.press("escape")
         await player.see("You have left the tour.")
     async with play(home, SIZE, VIEWS) as player:
@@ -131,7 +131,7 @@ async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
         await pay_and_cut(player)
         await player.app.autosave.save_run()
     async with play(begun, SIZE, VIEWS) as player:
-        await player.see("The network is split.", "Pay Mei 5 coins  ↵")
+        await player.see("The network is split.", "[↵] Pay Mei 5 coins")
         await player.press("escape")
         await player.see("the network has been reconnected")
         assert not find_active(player.app.world)
@@ -139,7 +139,7 @@ async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
 
 async def test_a_double_press_takes_one_offer(begun):
     async with play(begun, SIZE, VIEWS) as player:
-        await player.see("Get coins  ↵")
+        await player.see("[↵] Get coins")
         with USER_TIME.hurry():
             await player.press("enter")
             await wait_for_offer(player, "Pay Omar 5 coins")
@@ -153,7 +153,7 @@ async def test_enter_returns_from_the_past(begun):
     async with play(begun, SIZE, VIEWS) as player:
         await player.advance(30)
         await player.press("comma")
-        await player.see("Go to now  ↵")
+        await player.see("[↵] Go to now")
         await player.press("enter")
         assert player.session.is_live
         assert not player.session.simulation.log
@@ -197,13 +197,13 @@ async def test_nothing_is_offered_between_the_dialogs_of_the_race(begun, monkeyp
         await player.see("Continue the tour")
         assert offers == [""]
         await player.press("enter")
-        await player.see("Watch  ↵")
+        await player.see("[↵] Watch")
 
 
 async def test_a_clicker_takes_the_offer_unless_a_list_has_its_key(begun):
     async with play(begun, SIZE, VIEWS) as player:
         player.app.wallets.unlock(Secret(PASSWORD))
-        await player.see("Get coins  ↵")
+        await player.see("[↵] Get coins")
         await player.press("pagedown")
         await wait_for_offer(player, "Pay Omar 5 coins")
         await player.press("pagedown")  # the wallet's history has the focus

@@ -57,10 +57,10 @@ async def tour(player, _):
     await player.see("[↵] Continue the tour")
     assert "Go on with" not in player.text
     await player.press("enter")
-    await player.see("Watch your story  ↵")
+    await player.see("[↵] Watch your story")
     await switch(player, "enter")
     player.session.go_live()
-    await player.see("Share it  ↵")
+    await player.see("[↵] Share it")
     await player.press("enter")
     await player.see("This story")
     await player.press("enter")

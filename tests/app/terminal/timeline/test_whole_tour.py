@@ -22,7 +22,7 @@ READING_S = MOMENT_S + 0.3
 AGAIN_AFTER_S = 3.0
 """Time after which a press is repeated if the program says that it came too soon."""
 OFFERS = re.compile(
-    r"(?:\[↵\] |(?=[\w ]+  ↵))"
+    r"\[↵\] "
     "(Tour|Pay Omar 5 coins|Sign and send|Cut the network and pay again|Heal the network|See what happens next"
     "|Race it under Tendermint|Continue the tour|Watch your story|Share it|Done|OK|Finish the tour)"
 )

@@ -119,7 +119,7 @@ async def test_a_file_opens_on_its_diagram_with_prints_twins_and_held_messages(
 async def test_a_round_of_twelve_validators_is_stepped_through_by_keys_and_by_mouse(start_still: Any) -> None:
     async with start_still(SMALL, 25, get_scenario("tendermint", 12)) as (app, pilot):
         await pilot.press("c")
-        await see(app, "Messages (d)")
+        await see(app, "[d] Messages")
         await pilot.press("d")
         await see(app, "runs on_quorum for 9 × Precommit r0 2a")
         assert all("✔2a" in find_lane(app, f"n{node:02d}") for node in range(12))
@@ -191,4 +191,4 @@ async def test_other_runs_say_which_have_a_diagram(start_still: Any, protocol: s
         await pilot.press("c", "d")
         await see(app, "with up to 12")
         assert not isinstance(app.screen, DiagramPage)
-        assert "Messages (d)" not in app.get_text()
+        assert "[d] Messages" not in app.get_text()

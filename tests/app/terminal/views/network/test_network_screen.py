@@ -111,7 +111,7 @@ async def test_the_page_shows_peers_mempool_and_its_chain(start_still: Any) -> N
         for size in ((80, 24), (120, 36)):
             await pilot.resize_terminal(*size)
             text = app.get_text()
-            assert all(word in text for word in ("n03", "Peers", "Its mempool", "Its chain", "What it saw", "Stop (x)"))
+            assert all(word in text for word in ("n03", "Peers", "Its mempool", "Its chain", "What it saw", "[x] Stop"))
 
 
 async def test_buttons_and_their_keys_submit_commands(start_still: Any) -> None:
@@ -120,7 +120,7 @@ async def test_buttons_and_their_keys_submit_commands(start_still: Any) -> None:
         await pilot.pause()
         await pilot.click("#node-stop")
         assert not app.run_shown.simulation.world.network.links.is_online_now(3)
-        assert str(app.screen.query_one("#node-stop", Button).label) == "Start (x)"
+        assert str(app.screen.query_one("#node-stop", Button).label) == "[x] Start"
         await pilot.press("x", "C", "C", "l", "z")
         names = [type(entry.command).__name__ for entry in app.run_shown.simulation.log]
         assert names == ["StopNode", "StartNode", "CutNode", "ReconnectNode", "SetLag", "MineBlock"]

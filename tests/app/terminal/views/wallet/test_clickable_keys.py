@@ -12,7 +12,7 @@ async def test_a_click_presses_the_key_that_a_text_names(tmp_path: Path) -> None
         await player.see("Add a contact")
         await player.press("escape")
         await player.press("s")  # so that the cursor is in a field, which would take the key as text
-        await player.click("w keep it")
+        await player.click("[w] Keep it")
         await player.see("Keep this account")
         await player.press("escape", "escape", "escape", "1", "pagedown")
         await player.click("Press M and type")

@@ -148,10 +148,10 @@ def check_harmless(text: str) -> None:
 async def test_the_menu_restores_a_phrase_from_another_wallet_program(home: Path) -> None:
     async with play(home, (80, 24), scenario="quiet") as player:
         await player.press("3")
-        await player.see("More e")
+        await player.see("[e] More")
         player.app.show()  # the frame after the view has got its size, which may move the buttons
         await player.pause()
-        await player.click("More e")
+        await player.click("[e] More")
         menu = await player.expect(MenuScreen)
         await player.press(*"key file")
         await player.see("Restore from a key file")
@@ -376,7 +376,7 @@ async def test_a_lists_warnings_come_before_its_review(home: Path, size: tuple[i
         player.app.wallets.address_book.add("Bakery", "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")
         await player.press("escape")
         await player.advance(0.1)
-        await player.click("several +")
+        await player.click("[+] Several")
         await write(player, "Name,Amount,Memo,Total\nBakery,2,50 rent,2\nBakery,1,tea,3")
         await player.see("Line 2 pays 2, not 2,50", "Line 1: the amounts come from “Amount”")
         await player.press("escape")
@@ -395,7 +395,7 @@ async def test_several_people_are_paid_at_once(home: Path, size: tuple[int, int]
         player.app.wallets.address_book.add("Bakery", "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")
         await player.press("escape")
         await player.advance(0.1)
-        await player.click("several +")
+        await player.click("[+] Several")
         await write(player, "Bakery, 2, rolls\nBakery, x")
         await player.see("line 2")
         await write(player, "Bakery, 20, rolls\nBakery, 30, bread\nBakery, 1200, flour")

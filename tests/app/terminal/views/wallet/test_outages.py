@@ -51,7 +51,7 @@ async def test_form_and_review_say_why_a_payment_waits_and_heal(home):
         await player.advance(1)
         await player.press("f4")
         await player.see(WHY, "only the teacher")
-        assert "Heal f4" not in player.text
+        assert "[f4] Heal" not in player.text
         assert sent == []
 
 

@@ -653,7 +653,7 @@ async def test_in_a_narrow_window_form_accounts_and_contacts_are_tabs(home: Path
         await player.press("v")
         await player.see("▸Numbers", "nonce")
         await player.press("v")
-        await player.see("▸Accounts", "lock l")
+        await player.see("▸Accounts", "[l] Lock")
         assert "Review and sign" not in player.text
         await player.click("v next")
         await player.see("▸Address book", "Press k to add one")
