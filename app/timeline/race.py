@@ -17,29 +17,25 @@ from app.run.blocks.known_chain import KnownChain
 from app.run.blocks.movements import read_transfer
 from app.run.faults.side_words import name_present
 from app.run.faults.sides import list_sides
-from app.run.futures.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse, Stage
+from app.run.futures.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse
 from app.run.payments.action_words import describe_action
 from app.run.protocols.presentation import find_presentation
+from app.timeline.race_conclusion import Conclusion, conclude
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.commands import Partition
 from chain.simulation.facts import is_ancestor
 from chain.simulation.fault_record import ActiveFault
 from chain.simulation.world import World
-from chain.units import MINUTE, NEVER, SECOND, Hash, NodeId, TimeUs
+from chain.units import MINUTE, SECOND, Hash, NodeId, TimeUs
 
 NAME_CELLS: Final = 18
-PAYEE_LETTERS: Final = 14
+PAYEE_LETTERS: Final = 40
 MAX_BLOCKS: Final = 40
 """More blocks of a chain than any window has room for."""
 JOINING_STEP_US: Final = SECOND // 10
 SHORTEST_US: Final = 10 * SECOND
 IDLE_US: Final = MINUTE
 """The time that is shown if there is no payment, or if one only waits."""
-_AFTER_UNDOING: Final[dict[Stage, str]] = {
-    "dropped": " for good",
-    "in a block again": ", then includes it again",
-    "final": ", then includes it again",
-}
 
 
 class TimedBlock(NamedTuple):
@@ -81,7 +77,9 @@ class Heat(NamedTuple):
     now_us: int
     """Anything later is a forecast."""
     lanes: list[Lane]
-    conclusion: str
+    conclusion: Conclusion
+    subject: int = 0
+    """The position in each lane of the payment that the conclusion is about."""
 
 
 def name_protocol(protocol: str) -> str:
@@ -117,15 +115,18 @@ class Race:
         """Return a heat by its position. Without payments, the only one has the latest blocks."""
         now_us = min(run.now_us for run in self.runs)
         keys = self.heats[number] if self.heats else []
+        subject = 0
         if keys:
             start_us, end_us = self._measure(keys)
-            conclusion = self._conclude(next((key for key in reversed(keys) if self._has_undone([key])), keys[-1]))
+            key = next((key for key in reversed(keys) if self._has_undone([key])), keys[-1])
+            subject = keys.index(key)
+            conclusion = conclude(self.runs, self.names, key, self._name_subject(key, keys))
         else:
             start_us = max(0, now_us - IDLE_US)
             end_us = start_us + IDLE_US
-            conclusion = self._count_blocks(now_us)
+            conclusion = Conclusion(self._count_blocks(now_us))
         lanes = [self._build_lane(run, keys, start_us, end_us) for run in self.runs]
-        return Heat(start_us=start_us, end_us=end_us, now_us=now_us, lanes=lanes, conclusion=conclusion)
+        return Heat(start_us, end_us, now_us, lanes, conclusion, subject)
 
     def _list_courses(self, keys: Sequence[PaymentKey]) -> list[PaymentCourse]:
         return [run.payments[key] for run in self.runs for key in keys if key in run.payments]
@@ -179,40 +180,19 @@ class Race:
 
     # The conclusion ---------------------------------------------------------------------------------------------------
 
-    def _name_subject(self, key: PaymentKey) -> str:
+    def _name_subject(self, key: PaymentKey, shown: Sequence[PaymentKey]) -> str:
+        """Return words for a payment that tell it from the other one that is shown."""
+        subject = self._name_payment(key)
+        if [*map(self._name_payment, shown)].count(subject) == 1:
+            return subject
+        return "the first of these two payments" if key == shown[0] else "the second of these two payments"
+
+    def _name_payment(self, key: PaymentKey) -> str:
         payment = self._payments[key]
         if payment.is_from_faucet:
             return "the faucet's payment"
         phrase = describe_action(read_transfer(payment.action) or payment.action, self._holders)
         return f"your payment to {clean(phrase.object, PAYEE_LETTERS)}" if phrase.verb == "pay" else "your transaction"
-
-    def _conclude(self, key: PaymentKey) -> str:
-        """Compare what the runs do to a payment. It is in the present tense, which also suits a forecast."""
-        subject = self._name_subject(key)
-        courses = [run.payments.get(key) for run in self.runs]
-        has_undone = self._has_undone([key])
-        sent = self._list_courses([key])
-        finished = [course for course in sent if course.final_us < NEVER and not course.is_one_sided]
-        unfinished = [course for course in sent if course.turns[-1].stage not in ("final", "dropped")]
-        followed = format_span(self.runs[0].ahead.now_us - min(course.sent_us for course in sent))
-        limit = f" The forecast ends after {followed}." if unfinished else ""
-        if any(run.is_cut_short for run in self.runs):
-            limit = f" The forecast ends after {followed}, while the fault is still active."
-        if has_undone or len(finished) < len(courses) or _is_sooner_unclear(*finished):
-            first, second = (
-                _describe_outcome(course, what, is_contrasted=has_undone)
-                for course, what in zip(courses, (subject, "it"), strict=True)
-            )
-            lead = "Neither is finished: " if len(unfinished) == len(courses) else ""
-            return f"{lead}{self.names[0]} {first}; {self.names[1]} {second}.{limit}"
-        waits_us = [course.final_us - course.sent_us for course in finished]
-        (sooner_us, winner), (later_us, loser) = sorted(zip(waits_us, self.names, strict=True))
-        sooner = format_span(sooner_us)
-        later = format_span(later_us)
-        if sooner == later:
-            return f"Neither undoes {subject}, and both make it final after {sooner}.{limit}"
-        times = f"after {sooner}, while {loser} takes {later}"
-        return f"Neither undoes {subject}, but {winner} makes it final sooner: {times}.{limit}"
 
     def _count_blocks(self, at_us: TimeUs) -> str:
         counts = []
@@ -220,45 +200,6 @@ class Race:
             blocks = plural(get_canonical(run.ahead.world, at_us).height, "block")
             counts.append(f"{name} has {blocks} ({get_finalized(run.ahead.world, at_us).height} final)")
         return f"You have no payments to compare yet: after {format_span(at_us)}, {' and '.join(counts)}."
-
-
-def _is_sooner_unclear(one: PaymentCourse, other: PaymentCourse) -> bool:
-    """Return whether the payment with the shorter wait is final later, because it was sent later."""
-    return (one.final_us < other.final_us) != (one.final_us - one.sent_us < other.final_us - other.sent_us)
-
-
-def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted: bool) -> str:
-    """Return what a protocol does to a payment. ``is_contrasted`` says that one of the two undoes it."""
-    if course is None:
-        return f"never receives {what}"
-    last = course.turns[-1]
-    included = next((turn for turn in course.turns if turn.stage in ("in a block", "final")), None)
-    is_canonical = course.state in ("confirmed", "final", "failed")
-    if included is None and is_canonical:
-        return f"puts {what} in a block, but not in your node's chain"
-    if course.lacks_coins:
-        return f"refuses {what} for insufficient funds"
-    if included is None and course.state == "replaced":
-        return f"replaces {what} with one that has the same nonce"
-    if included is None and last.stage == "dropped":
-        return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block includes it"
-    if included is None:
-        return f"leaves {what} waiting"
-    wait = format_span(included.at_us - course.sent_us)
-    paid = f"puts {what} in a block after {wait}"
-    if course.is_undone:
-        return f"{paid} but undoes it{_AFTER_UNDOING.get(last.stage, '')}"
-    if not is_canonical:
-        return f"{paid} but only on your node's own branch"
-    if last.stage == "final" and course.is_one_sided:
-        return f"makes {what} final after {format_span(last.at_us - course.sent_us)}, but not for all nodes"
-    if last.stage == "final" and is_contrasted:
-        return f"makes {what} wait {wait} but never undoes it"
-    if last.stage == "final":
-        return f"makes {what} final after {format_span(last.at_us - course.sent_us)}"
-    if course.state == "final":
-        return f"{paid} but makes it final only for other nodes"
-    return f"{paid} but doesn't make it final"
 
 
 def _find_shortfall(world: World, course: PaymentCourse) -> str:

@@ -58,7 +58,7 @@ def _build_dialog_hints(screen: Screen[Any], bindings: Bindings) -> list[Hint]:
     if isinstance(screen, Modal):
         hints += [Hint(key, key, _to_lower(title), key) for key, title in screen.list_keys()]
     if "escape" in bindings:
-        hints.append(Hint("dialog.back", "esc", "back", "escape", is_pinned=True))
+        hints.append(Hint("dialog.back", "esc", getattr(screen, "escape_title", "back"), "escape", is_pinned=True))
     menu_key = next((key for key, (_, binding) in bindings.items() if binding.id == "dialog.menu"), "")
     if menu_key and getattr(screen, "has_buttons", False):
         hints.append(Hint(MENU, format_key(menu_key), "menu", menu_key, is_pinned=True))

@@ -1,4 +1,4 @@
-"""The page on which two protocols race: the picture, the conclusion, and the choice between the two runs."""
+"""The page on which two protocols race: the conclusion, the picture, and the choice between the two runs."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -7,28 +7,30 @@ from textual.content import Content
 from textual.widgets import Static
 
 from app.run.protocols.presentation import find_presentation
-from app.terminal.shell.forms import Field, Form, FormButton
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton
+from app.terminal.shell.program import Program
 from app.terminal.timeline.race_picture import RacePicture
-from app.terminal.widgets.buttons import ENTER
-from app.terminal.widgets.keys import bind, build_way_back
+from app.terminal.widgets.buttons import ENTER, write_label
+from app.terminal.widgets.keys import bind, build_key_link, build_way_back
 from app.timeline.race import Race
 
 OTHERS_KEY: Final = "e"
 FULL_NAMES_FROM: Final = 80
 """Columns from which the buttons have room for the names of the protocols."""
+CAVEAT_ROW_FROM: Final = 100
+"""Columns from which the conclusion fits one row, so that its caveat can begin the next."""
 
 
 class RaceForm(Form):
-    """The same payments and faults under two protocols, on one time axis.
+    """The same payments and faults under two protocols, on one time axis."""
 
-    Its dialog returns ``stay``, ``back`` or ``watch``.
-    """
-
+    app: Program
     BINDINGS = [bind(OTHERS_KEY, "turn", "race.earlier", "Cycle through your earlier payments")]
     DEFAULT_CSS = """
     RaceForm { height: 1fr; margin-bottom: 1; padding: 0 1; background: $background; }
     RaceForm RacePicture { height: 1fr; }
-    RaceForm .conclusion { padding-left: 1; border-left: thick $primary; color: $foreground; text-style: bold; }
+    RaceForm .conclusion { padding-left: 1; border-left: thick $primary; color: $muted; }
+    RaceForm .conclusion, RaceForm .notes { max-width: 116; }
     RaceForm .notes { color: $muted; }
     RaceForm .message { display: none; }
     """
@@ -37,43 +39,73 @@ class RaceForm(Form):
         """``notes`` is what a replay couldn't carry over. The tour offers no choice, as it returns to its own run."""
         self._race = race
         self._heat = race.find_first_heat()
+        self._separator = "\n" if columns >= CAVEAT_ROW_FROM else " "
         self._picture = RacePicture()
         self._conclusion = Static(classes="conclusion", markup=False)
         fields = [
-            self._picture,
             self._conclusion,
+            self._picture,
             *(Static(f"▲ {note}", classes="notes", markup=False) for note in notes),
         ]
         short_names = [find_presentation(protocol).short for protocol in race.protocols]
         before, now = race.names if columns >= FULL_NAMES_FROM else short_names
-        buttons = [
-            FormButton(f"Back to {before}", lambda _: "back", compact=True),
-            FormButton(f"Go on with {now}", lambda _: "stay", ENTER, classes="entry", compact=True),
-        ]
+        self.stay = FormButton(f"Go on with {now}", lambda _: "stay", ENTER, classes="entry", compact=True)
+        buttons = [FormButton(f"Back to {before}", lambda _: "back", compact=True), self.stay]
         if is_tour:
             buttons = [FormButton("Continue the tour", lambda _: "back", ENTER, classes="entry", compact=True)]
         if not all(payment.is_from_faucet for payment in race.runs[-1].payments.values()):
             tooltip = f"Watch your latest payment under {now}."
             buttons.insert(0, FormButton("Watch it", lambda _: "watch", "w", tooltip=tooltip, compact=True))
-        super().__init__(" and ".join(race.names), "", fields, others=buttons)
+        super().__init__("", "", fields, others=buttons)
         self.styles.width = "100%"
         way_back = build_way_back("esc close", "screen.back")
         self.border_subtitle = Content.assemble(f"Both are kept: press {way_to_futures} · ", way_back)
         self._show_heat()
 
-    def _show_heat(self) -> None:
+    def name_others(self) -> str:
+        """Return which payments are shown next; nothing if there are no others."""
         heats = len(self._race.heats)
+        if heats < 2:
+            return ""
+        return "earlier payments" if self._heat + 1 < heats else "latest payments"
+
+    def _show_heat(self) -> None:
         heat = self._race.build_heat(self._heat)
-        others = "earlier" if self._heat + 1 < heats else "latest"
-        self._picture.show(heat, f"{OTHERS_KEY} {others} payments" if heats > 1 else "")
-        self._conclusion.update(heat.conclusion)
+        self._picture.show(heat)
+        text, caveat = heat.conclusion
+        self._conclusion.update(Content.assemble((text, "bold $foreground"), f"{self._separator}{caveat}".rstrip()))
+        title = Content(" and ".join(self._race.names))
+        if others := self.name_others():
+            link = build_key_link(write_label(others, OTHERS_KEY), OTHERS_KEY)
+            title = Content.assemble(title, " · ", link.stylize("not bold $accent"))
+        self.border_title = title
 
     def action_turn(self) -> None:
         """Show the next heat."""
         self._heat = (self._heat + 1) % max(1, len(self._race.heats))
         self._show_heat()
+        self.app.show_hints()
 
     def show_message(self, text: str, *, is_good: bool = False, field: Field | None = None) -> None:
         """Take a row from the picture only for a message."""
         self.query_one(".message").display = bool(text)
         super().show_message(text, is_good=is_good, field=field)
+
+
+class RaceDialog(Dialog):
+    """Shows a race. Returns ``stay``, ``back`` or ``watch``."""
+
+    escape_title = "close"  # "back" would promise the other run
+
+    def __init__(self, form: RaceForm) -> None:
+        super().__init__(form)
+        self._race_form = form
+
+    def list_keys(self) -> list[tuple[str, str]]:
+        """Add the key for the other payments. To make room for it, "go on" loses the protocol's name."""
+        keys = dict(super().list_keys())
+        if others := self._race_form.name_others():
+            keys[OTHERS_KEY] = others
+            if self.focused is self._race_form.stay:
+                keys["enter"] = "Go on"
+        return [*keys.items()]

@@ -1,6 +1,6 @@
 """Draws a heat of the race: each run's chain and payments on one time axis, with the faults shaded."""
 
-from itertools import pairwise
+from itertools import groupby, pairwise, product
 from typing import Final, NamedTuple
 
 from rich.cells import cell_len
@@ -11,18 +11,21 @@ from textual.strip import Strip
 
 from app.base.formatting import format_span
 from app.base.glyphs import CUT, FINAL, NOW, PAYMENT
-from app.base.text import clean, cut
-from app.run.futures.payment_comparison import PaymentCourse, Stage
+from app.base.text import clean, cut, cut_sentence
+from app.run.futures.payment_comparison import PaymentCourse, Stage, Turn
 from app.terminal.widgets.block_box import LARGE, ROW, SMALL, Box, BoxSize, build_box, couple, draw_box
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
-from app.terminal.widgets.keys import Offer
 from app.timeline.race import Heat, Lane, TimedBlock
+from app.timeline.race_conclusion import is_finished
 from chain.units import DAY, HOUR, MINUTE, SECOND
 
 SHADE: Final = 0.16
 """Opacity of the colour behind a cut."""
+BAND: Final = "░"
 END_CELLS: Final = 10
 """Room after the last moment, for its block and its mark."""
+LABEL_CELLS: Final = 20
+"""Room for the name of a payment in a heading."""
 TICK_CELLS: Final = 9
 UNITS: Final = ((SECOND, "s", (1, 2, 5, 10, 20, 30)), (MINUTE, "min", (1, 2, 5, 10, 30)), (HOUR, "h", (1, 2, 6, 12)))
 """The steps of the axis, in each unit."""
@@ -58,27 +61,32 @@ class _Layout(NamedTuple):
     stale: BoxSize
     has_times: bool = False
     """Whether each payment has a second row, with the time of each turn."""
-    gap: int = 0
+    gap: int = 1
+    """Empty rows between the lanes."""
+    margin: int = 1
+    """Empty rows above the first lane."""
 
     def count_rows(self, heat: Heat) -> int:
-        """Return the rows of the lanes, of the cuts' names above them, and of the axis."""
-        rows = 2
+        """Return the rows of the lanes, of the cuts' names below them, and of the axis."""
+        rows = self.margin + self.gap + any(lane.cuts for lane in heat.lanes) + 1
         for lane in heat.lanes:
-            rows += 1 + self.chain.rows + (self.stale.rows if lane.stale else 0) + self.gap
+            rows += 1 + self.chain.rows + (self.stale.rows if lane.stale else 0)
             rows += len(lane.payments) * (2 if self.has_times else 1)
         return rows
 
 
 LAYOUTS: Final = (
-    _Layout(LARGE, LARGE, has_times=True, gap=1),
-    _Layout(LARGE, SMALL, has_times=True, gap=1),
-    _Layout(SMALL, SMALL, has_times=True, gap=1),
+    _Layout(LARGE, LARGE, has_times=True, gap=2),
+    _Layout(LARGE, LARGE, has_times=True),
+    _Layout(LARGE, SMALL, has_times=True),
     _Layout(SMALL, SMALL, has_times=True),
-    _Layout(LARGE, SMALL, gap=1),
-    _Layout(SMALL, SMALL, gap=1),
+    _Layout(SMALL, ROW, has_times=True),
     _Layout(SMALL, SMALL),
     _Layout(SMALL, ROW),
+    _Layout(SMALL, ROW, margin=0),
+    _Layout(ROW, ROW, has_times=True),
     _Layout(ROW, ROW),
+    _Layout(ROW, ROW, gap=0, margin=0),
 )
 
 
@@ -98,30 +106,55 @@ def _list_courses(heat: Heat) -> list[PaymentCourse]:
     return [course for lane in heat.lanes for _, course in lane.payments if course is not None]
 
 
-def _describe_times(course: PaymentCourse) -> str:
-    return " · ".join(f"{turn.stage} after {format_span(turn.at_us - course.sent_us)}" for turn in course.turns[1:])
+def _describe_times(course: PaymentCourse, now_us: int, width: int) -> str:
+    """Return how long after its sending each turn of a payment comes. If they don't all fit, the first are left out."""
+    for first in range(1, len(course.turns)):
+        turns = course.turns[first:]
+        past = [_describe_turn(course, turn) for turn in turns if turn.at_us <= now_us]
+        ahead = [_describe_turn(course, turn) for turn in turns if turn.at_us > now_us]
+        if ahead:
+            ahead[0] = f"forecast: {ahead[0]}"
+        text = " · ".join([*past, *ahead])
+        if first > 1:
+            text = f"… {text}"
+        if len(text) <= width:
+            return text
+    return ""
+
+
+def _describe_turn(course: PaymentCourse, turn: Turn) -> str:
+    return f"{turn.stage} after {format_span(turn.at_us - course.sent_us)}"
+
+
+def _describe_finality(lane: Lane, heat: Heat) -> str:
+    """Return when the payment that the conclusion is about is final, if it ever is."""
+    label, course = lane.payments[heat.subject] if lane.payments else ("", None)
+    if course is None or not is_finished(course):
+        return ""
+    text = _describe_turn(course, course.turns[-1])
+    if len(lane.payments) > 1:
+        text = f"{cut_sentence(label, LABEL_CELLS)}: {text}"
+    return f"{text} (forecast)" if course.final_us > heat.now_us else text
 
 
 class RacePicture(CanvasWidget):
-    """One heat. ``offer`` leads to the others."""
+    """One heat."""
 
     _shades: dict[int, list[range]] = {}
     """The shaded columns of each row."""
 
-    def show(self, heat: Heat, offer: str = "") -> None:
+    def show(self, heat: Heat) -> None:
         """Show a heat."""
         self.heat = heat
-        self._offer = Offer(offer)
         self.styles.min_height = LAYOUTS[-1].count_rows(heat)
+        self.styles.max_height = LAYOUTS[0].count_rows(heat) + 1
         self.refresh()
 
     def draw(self, canvas: Canvas) -> None:
         """Draw the largest layout that fits."""
-        is_wide = all(len(_describe_times(course)) <= canvas.width for course in _list_courses(self.heat))
-        layouts = (layout for layout in LAYOUTS if is_wide or not layout.has_times)
-        fitting = (layout for layout in layouts if layout.count_rows(self.heat) <= canvas.height)
+        fitting = (layout for layout in LAYOUTS if layout.count_rows(self.heat) <= canvas.height)
         painter = _Painter(canvas, self.heat, next(fitting, LAYOUTS[-1]))
-        painter.paint(self._offer)
+        painter.paint()
         self._shades = painter.shades
 
     def get_strip(self, canvas: Canvas, y: int = 0) -> Strip:
@@ -147,6 +180,8 @@ class _Painter:
         self.heat = heat
         self.layout = layout
         self.shades: dict[int, list[range]] = {}
+        self._written: set[tuple[int, int]] = set()
+        """The cells of words and blocks, which are never shaded."""
         labels = [label for label, _ in heat.lanes[0].payments]
         self._left = min(canvas.width // 3, max(map(cell_len, labels), default=0) + 1)
         self._cells = self._measure_axis()
@@ -163,17 +198,29 @@ class _Painter:
                 limits.append((room - needed) * (heat.end_us - heat.start_us) // max(1, turn.at_us - heat.start_us))
         return max(1, room // 3, min(limits))
 
-    def paint(self, offer: Offer) -> None:
-        """Draw everything, in the middle of the canvas."""
-        canvas = self.canvas
-        top = max(0, canvas.height - self.layout.count_rows(self.heat)) // 2
-        self._name_cuts(top, offer)
-        y = top + 1
-        for lane in self.heat.lanes:
-            end = self._draw_lane(lane, y)
-            self.shades |= dict.fromkeys(range(top, end + 1), self._locate_cuts(lane))
-            top = y = end
+    def paint(self) -> None:
+        """Draw everything."""
+        upper, lower = self.heat.lanes
+        y = self._draw_lane(upper, self.layout.margin)
+        y = self._draw_lane(lower, y + self.layout.gap)
+        if upper.cuts or lower.cuts:
+            self._name_cuts(y)
+            y += 1
         self._draw_axis(y)
+
+    def _write(self, x: int, y: int, text: str, pen: str) -> None:
+        """Write words that stay clear of the shading."""
+        end = self.canvas.put(x, y, text, pen)
+        self._written.update((column, y) for column in range(x, end))
+
+    def _shade(self, lane: Lane, y: int) -> None:
+        """Shade a row of blocks during the cuts, around what is written in it."""
+        self.shades[y] = []
+        for columns in self._locate_cuts(lane):
+            for is_written, group in groupby(columns, key=lambda x: (x, y) in self._written):
+                cells = list(group)
+                if not is_written:
+                    self.shades[y].append(range(cells[0], cells[-1] + 1))
 
     def _locate(self, time_us: int) -> int:
         return self._left + (time_us - self.heat.start_us) * self._cells // (self.heat.end_us - self.heat.start_us)
@@ -183,31 +230,51 @@ class _Painter:
         spans = [(self._locate(fault.since_us), self._locate(fault.until_us)) for fault in lane.cuts]
         return [range(max(0, left), max(0, min(self.canvas.width, max(left + 1, right)))) for left, right in spans]
 
-    def _name_cuts(self, y: int, offer: Offer) -> None:
+    def _name_cuts(self, y: int) -> None:
+        """Draw each cut as a band with its name: inside if it fits, otherwise beside it."""
         canvas = self.canvas
-        room = canvas.width - len(offer)
-        canvas.put(room, y, offer, "accent", offer)
         lane = max(self.heat.lanes, key=lambda candidate: len(candidate.cuts))
-        x = 0
-        for fault, columns in zip(lane.cuts, self._locate_cuts(lane), strict=True):
-            if columns:
-                name = clean(fault.name)
-                x = max(x, min(columns.start + 1, room - cell_len(name) - 1))
-                x = canvas.put(x, y, cut(name, room - x - 1), "bad") + 2
+        bands = [(fault, band) for fault, band in zip(lane.cuts, self._locate_cuts(lane), strict=True) if band]
+        for _, band in bands:
+            canvas.put(band.start, y, BAND * len(band), "bad")
+        free = 0
+        for fault, band in bands:
+            name = f" {clean(fault.name)} "
+            spare = len(band) - cell_len(name)
+            x = band.start + spare // 2 if spare >= 2 else band.stop
+            x = max(free, min(x, canvas.width - cell_len(name)))
+            free = canvas.put(x, y, cut_sentence(name, canvas.width - x), "bad")
 
     def _draw_lane(self, lane: Lane, y: int) -> int:
         """Draw a run from a row on, and return the row after it."""
-        x = self.canvas.put(0, y, clean(lane.name), "strong")
-        self.canvas.put(x + 2, y, cut(clean(lane.brief), self.canvas.width - x - 2), "muted")
-        chain = self._draw_chain(lane, y + 1)
+        self._draw_heading(lane, y)
+        top = y + 1
+        chain = self._draw_chain(lane, top)
         if lane.stale:
-            self._draw_stale(lane, chain, y + 1)
-        y += 1 + self.layout.chain.rows + (self.layout.stale.rows if lane.stale else 0)
+            self._draw_stale(lane, chain, top)
+        y = top + self.layout.chain.rows + (self.layout.stale.rows if lane.stale else 0)
+        for row in range(top, y):
+            self._shade(lane, row)
         for label, course in lane.payments:
-            self.canvas.put(0, y, cut(label, self._left - 1), "payment")
+            self.canvas.put(0, y, cut_sentence(label, self._left - 1), "payment")
             self._draw_course(course, y, lane.shortfalls.get(course.id, "") if course else "")
             y += 2 if self.layout.has_times else 1
-        return y + self.layout.gap
+        return y
+
+    def _draw_heading(self, lane: Lane, y: int) -> None:
+        """Draw the protocol's name and kind, and at the right edge its time to finality."""
+        canvas = self.canvas
+        x = canvas.put(0, y, clean(lane.name), "strong") + 2
+        finality = _describe_finality(lane, self.heat)
+        right = canvas.width
+        if x + cell_len(finality) <= canvas.width:
+            right -= cell_len(finality)
+            canvas.put(right, y, finality, "strong")
+        room = right - x - 2
+        brief = clean(lane.brief)
+        if cell_len(brief) > room:
+            brief = brief.rpartition(" · ")[2]  # what “final” means matters most here
+        canvas.put(x, y, cut(brief, room), "muted")
 
     # Blocks -----------------------------------------------------------------------------------------------------------
 
@@ -227,14 +294,18 @@ class _Painter:
                 placed.append(_Placed(left, right, timed))
         return sorted(placed, key=lambda box: box.left)
 
+    def _draw_block(self, box: _Placed, y: int, size: BoxSize) -> None:
+        draw_box(self.canvas, box.left, y, _build_box(box.timed), size)
+        self._written.update(product(range(box.left, box.right), range(y, y + size.rows)))
+
     def _draw_chain(self, lane: Lane, y: int) -> list[_Placed]:
         size = self.layout.chain
         boxes = self._arrange(lane, lane.chain, size)
         middle = y + size.rows // 2
         for box in boxes:
-            draw_box(self.canvas, box.left, y, _build_box(box.timed), size)
+            self._draw_block(box, y, size)
         if not boxes:
-            self.canvas.put(self._left, middle, "no blocks in this period", "muted")
+            self._write(self._left, middle, "no blocks in this period", "muted")
         elif boxes[0].timed.block.height:
             couple(self.canvas, 0, boxes[0].left, middle, boxes[0].timed.block.state)
         for before, after in pairwise(boxes):
@@ -259,7 +330,7 @@ class _Painter:
         middle = y + size.rows // 2
         before = None
         for box in self._arrange(lane, lane.stale, size):
-            draw_box(self.canvas, box.left, y, _build_box(box.timed), size)
+            self._draw_block(box, y, size)
             if before is not None and before.timed.fork_height == box.timed.fork_height:
                 self._link(before, box, middle)
             else:
@@ -268,6 +339,10 @@ class _Painter:
                 self._draw_parting(x, chain_y, middle)
                 couple(self.canvas, x + 1, box.left, middle, "stale")
             before = box
+        if size is ROW and before is not None and before.timed.block.state == "stale":  # a box says so itself
+            self._write_between(
+                before.right, min(self.canvas.width, before.right + len(" stale ")), y, ("stale",), "stale"
+            )
 
     def _draw_parting(self, x: int, chain_y: int, end_y: int) -> None:
         """Draw a line down from the chain, or from below the box that stands in this column."""
@@ -298,10 +373,10 @@ class _Painter:
             if shortfall and turn is course.turns[0] and turn.stage == "waiting":
                 words = (f"waits: your side has {shortfall}", f"waits: {shortfall}", *words)
             if right == canvas.width and course.reason:
-                words = (cut(clean(course.reason), right - free - 2),)
+                words = (cut_sentence(clean(course.reason), right - free - 2),)
             self._write_between(free, right, y, words, style.pen)
         if self.layout.has_times:
-            times = _describe_times(course)
+            times = _describe_times(course, self.heat.now_us, canvas.width)
             canvas.put(min(starts[0], canvas.width - len(times)), y + 1, times, "muted")
 
     def _locate_turns(self, course: PaymentCourse) -> list[int]:
@@ -318,7 +393,7 @@ class _Painter:
         for text in words:
             spare = right - left - cell_len(text) - 2
             if text and spare >= 0:
-                self.canvas.put(left + spare // 2, y, f" {text} ", pen)
+                self._write(left + spare // 2, y, f" {text} ", pen)
                 return
 
     def _draw_axis(self, y: int) -> None:

@@ -21,7 +21,7 @@ from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TALL_ROWS, Dialog, Form
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.timeline.follow import follow_transaction
-from app.terminal.timeline.protocol_comparison import RaceForm
+from app.terminal.timeline.protocol_comparison import RaceDialog, RaceForm
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import unlock
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -194,7 +194,7 @@ async def _show_comparison(
     """Show both runs, and let the user choose one. ``notes`` is what the replay couldn't carry over."""
     race = Race(courses, get_holders(app, app.world), may_pair=app.size.height >= TALL_ROWS)
     form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size.width, is_tour=is_tour)
-    choice = await app.push_screen_wait(Dialog(form))
+    choice = await app.push_screen_wait(RaceDialog(form))
     if choice == "back" or (is_tour and choice is None):
         await app.switch_future(other)
     elif choice == "watch":

@@ -19,6 +19,7 @@ from app.run.saves.starting import read_shipped_scenario
 from app.terminal.timeline.race_picture import RacePicture
 from app.terminal.widgets.canvas import Canvas
 from app.timeline.race import Race
+from app.timeline.race_conclusion import DEPTH_CAVEAT, OTHER_CAVEAT, is_finished
 from app.timeline.tour import choose_cut
 from chain.consensus.registry import PROTOCOLS
 from chain.ledger.actions import Transfer
@@ -123,6 +124,19 @@ def list_stages(lane):
     return [turn.stage for turn in lane.payments[-1][1].turns]
 
 
+def count_undoers(heat):
+    """Return how many of the protocols are said to undo the payment."""
+    text = heat.conclusion.text
+    if text.startswith("Both undo"):
+        return 2
+    return len(re.findall(r"but undoes it|undoes your payment to Omar (?:once|twice|\d+ times)", text))
+
+
+def read_seconds(text):
+    minutes, seconds = re.fullmatch(r"(?:(\d+) min )?([\d.]+) s", text).groups()
+    return 60 * int(minutes or 0) + float(seconds)
+
+
 def draw(heat, width, height):
     canvas = Canvas(width, height)
     RacePicture(heat).paint_on(canvas)
@@ -136,7 +150,9 @@ def test_proof_of_work_undoes_what_tendermint_holds_back():
     assert list_stages(voting) == ["waiting", "final"]
     assert [bool(timed.block.mine) for timed in mining.stale].count(True) == 1
     assert not voting.stale
-    assert "but undoes it, then includes it again; Tendermint makes it wait" in heat.conclusion
+    assert heat.conclusion.text.startswith(
+        "Proof of Work undoes your payment to Omar once; Tendermint makes it wait, but never undoes it"
+    )
     for size in ((76, 15), (116, 28)):
         picture = draw(heat, *size)
         assert all(text in picture for text in ("The network is split", "✕ undone", "again", "stale", "✔ final", "0 s"))
@@ -152,18 +168,56 @@ def test_the_conclusion_follows_from_the_courses(protocol, is_cut):
     heat = race(play(is_cut=is_cut), protocol)
     stages = [list_stages(lane) for lane in heat.lanes]
     undone = sum("undone" in course for course in stages)
-    assert heat.conclusion.count("but undoes it") == undone
-    assert heat.conclusion.startswith("Neither undoes") == (not undone and all("final" in course for course in stages))
+    assert count_undoers(heat) == undone
+    assert heat.conclusion.text.startswith("Neither undoes") == (
+        not undone and all("final" in course for course in stages)
+    )
     assert ("The network is split" in draw(heat, 76, 15)) == is_cut
 
 
 def test_without_a_cut_the_faster_protocol_is_named():
-    assert "your payment to Omar, but Tendermint makes it final sooner" in race(play()).conclusion
+    text, caveat = race(play()).conclusion
+    assert re.fullmatch(
+        r"Neither undoes your payment to Omar; Tendermint makes it final .* sooner \(forecast\)\.", text
+    )
+    assert caveat == OTHER_CAVEAT
+
+
+def test_if_both_undo_a_payment_the_conclusion_is_the_difference_of_the_times_shown():
+    heat = race(play(is_cut=True), "proof-of-stake")
+    text, caveat = heat.conclusion
+    lead = re.match(r"Both undo your payment to Omar; Proof of Work makes it final (.*) sooner", text)[1]
+    assert caveat == DEPTH_CAVEAT
+    headings = [row for row in draw(heat, 76, 16).split("\n") if row.startswith("Proof of")]
+    sooner, later = (read_seconds(re.search(r"final after (\d.* s)\b", row)[1]) for row in headings)
+    assert read_seconds(lead) == later - sooner
+    assert "final by depth" in headings[0]
+
+
+def test_only_what_has_not_happened_yet_is_marked_as_a_forecast():
+    run = play().copy()
+    assert draw(race(run), 76, 16).count("(forecast)") == 2
+    run.run_until("10m")
+    heat = race(run)
+    assert "forecast" not in heat.conclusion.text + draw(heat, 76, 16)
+
+
+@pytest.mark.parametrize("size", [(76, 16), (116, 28), (196, 40)])
+def test_the_lanes_are_apart_and_no_word_is_shaded(size):
+    picture = RacePicture(race(play(is_cut=True)))
+    canvas = Canvas(*size)
+    picture.paint_on(canvas)
+    shaded = "".join(canvas.rows[y][x] for y, spans in picture._shades.items() for span in spans for x in span)
+    assert shaded
+    assert not re.search(r"\w", shaded)
+    rows = ["".join(row).strip() for row in canvas.rows]
+    heading = next(y for y, row in enumerate(rows) if row.startswith("Tendermint"))
+    assert not rows[heading - 1]
 
 
 def test_a_block_on_the_small_side_of_a_lasting_cut_is_not_called_safe():
     heat = race(play(is_cut=True, is_healed=False))
-    assert "but only on your node's own branch;" in heat.conclusion
+    assert "but only on your node's own branch;" in heat.conclusion.text
     assert {timed.block.state for timed in heat.lanes[0].stale} == {"pending"}
 
 
@@ -176,7 +230,7 @@ def test_a_payment_that_was_sped_up_is_not_said_to_be_dropped():
     run.submit(c.SubmitTransaction(0, encode_transaction(faster)))
     result = compare(run, switch_to(run, "tendermint"))
     result.heats = [[key] for keys in result.heats for key in keys]  # as in a small window
-    assert result.build_heat(0).conclusion.startswith(
+    assert result.build_heat(0).conclusion.text.startswith(
         "Proof of Work replaces your payment to Omar with one that has the same nonce"
     )
 
@@ -202,12 +256,12 @@ def test_mined_coins_can_be_spent_under_the_other_protocol_even_in_a_split(seed,
 
 
 def test_the_coins_that_stand_in_for_mined_ones_are_not_compared():
-    assert race(mine(1)).conclusion.startswith("You have no payments")
+    assert race(mine(1)).conclusion.text.startswith("You have no payments")
 
 
 def test_a_refused_payment_has_its_reason():
     heat = race(play(coins=500))
-    assert heat.conclusion == (
+    assert heat.conclusion.text == (
         "Proof of Work refuses your payment to Omar for insufficient funds; "
         "Tendermint refuses it for insufficient funds."
     )
@@ -236,17 +290,18 @@ def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
         later_losers, later_finalisers = play_on(run, payment, end_us + 60 * SECOND)
         assert course.is_undone or 0 not in losers | later_losers
         assert finalisers <= later_finalisers
-    assert heat.conclusion.count("but undoes it") == sum(course.is_undone for course in courses)
+    assert count_undoers(heat) == sum(course.is_undone for course in courses)
     returned = [course for course in courses if course.is_undone and course.state in ("confirmed", "final")]
-    assert heat.conclusion.count("includes it again") == len(returned)
-    if heat.conclusion.startswith("Neither undoes"):
+    if not all(map(is_finished, courses)):
+        assert heat.conclusion.text.count("includes it again") == len(returned)
+    if heat.conclusion.text.startswith("Neither undoes"):
         assert all(course.final_us < NEVER and not course.is_undone for course in courses)
 
 
 @pytest.mark.statistics
 @pytest.mark.parametrize("faults", [["stop n03 n04 n05"], [c.TurnByzantine(node, "silent") for node in (3, 4, 5)]])
 def test_the_verdict_says_if_neither_can_finish(faults):
-    conclusion = race(pay_during("tendermint", 1, faults)[0], "raft").conclusion
+    conclusion = race(pay_during("tendermint", 1, faults)[0], "raft").conclusion.text
     assert conclusion.startswith("Neither is finished: Tendermint leaves your payment to Omar waiting; Raft leaves it")
 
 
@@ -265,10 +320,12 @@ def test_a_payment_is_followed_until_the_scenario_heals_the_cut():
 
 def test_a_race_over_a_long_fault_says_how_far_it_looked():
     run, _ = pay_during("proof-of-work", 4, ["stop n05 for 1d"])
-    assert re.search(r"The forecast ends after \d+ min.*, while the fault is still active\.$", race(run).conclusion)
+    assert re.search(
+        r"The forecast ends after \d+ min.*, while the fault is still active\.$", race(run).conclusion.text
+    )
     assert next(filter(None, compare_runs(run))).endswith(" ahead")
 
 
 def test_the_larger_side_of_a_lasting_cut_does_not_speak_for_the_network():
     run, _ = pay_during("proof-of-work", 1, ["partition n05"])
-    assert race(run).conclusion.count("but not for all nodes") == 2
+    assert race(run).conclusion.text.count("but not for all nodes") == 2

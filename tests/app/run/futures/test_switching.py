@@ -157,7 +157,9 @@ async def test_a_click_on_the_protocol_replays_the_run_and_keeps_both(start_stil
         await pilot.click(offset=app.find_text("▾"))
         await pilot.press("enter")
         await app.wait_until(lambda: "Go on with Tendermint" in app.get_text())
-        assert "the faucet's payment" in app.get_text()
+        rows = app.get_text().splitlines()
+        assert "the faucet's payment" in rows[1]
+        await app.wait_until(lambda: "esc close" in app.get_text().splitlines()[-1])
         await pilot.press("escape")
         await app.wait_until(lambda: app.run_shown.is_playing)
         assert [future.simulation.world.consensus.name for future in app.futures] == ["proof-of-work", "tendermint"]

@@ -98,7 +98,7 @@ def test_enter_alone_goes_through_the_tour_and_its_line_plays_the_story(installe
     with closing(Terminal(home, columns=80, rows=24, installed=installed)) as terminal:
         assert take_until(terminal, "Cut the network and pay again") == ["Tour", "Pay Omar 5 coins", "Sign and send"]
         assert "Heal the network" in take_until(terminal, "Continue the tour")
-        for text in ("The network is split", "5 CR to Mei", "✕ undone", "undoes", "✔ final"):
+        for text in ("The network is split", "5 CR to Mei", "✕ undone", "undoes", "✔ final", "final after"):
             terminal.wait_for(text)
         take_until(terminal, "Watch your story")
         take(terminal, "Watch your story")
