@@ -27,6 +27,7 @@ AMOUNT_CELLS: Final = 13
 STATUS_CELLS: Final = 13
 TIGHT_CELLS: Final = 60
 WIDE_CELLS: Final = 92
+VERY_WIDE_CELLS: Final = 132
 DIGITS: Final = (
     "┏━┓╺┓ ╺━┓╺━┓╻ ╻┏━╸┏━╸╺━┓┏━┓┏━┓",
     "┃ ┃ ┃ ┏━┛ ━┫┗━┫┗━┓┣━┓  ┃┣━┫┗━┫",
@@ -198,7 +199,7 @@ def paint_row(sheet: Sheet, row: Row, location: tuple[int, int, int]) -> None:
     note = f"{MARKS.get(row.state, '')} {row.note}".strip()
     if isinstance(row, Entry):
         x = sheet.put(x, y, row.status.text.ljust(STATUS_CELLS), row.status.tone)
-        party_cells, amount_cells = _measure_entry(width)
+        party_cells, amount_cells = measure_entry(width)
         note = row.note  # its status has the mark
     party, pen = (f"● {row.party}", "yours") if row.state == "yours" else (row.party, "strong")
     x = sheet.put(x, y, fit(party, party_cells) + " ", pen if row.is_named else "accent", row.id)
@@ -214,11 +215,13 @@ def paint_row(sheet: Sheet, row: Row, location: tuple[int, int, int]) -> None:
         sheet.chip(end, y, row.verb, "yours" if row.state == "yours" else "plain", row.id)
 
 
-def _measure_entry(width: int) -> tuple[int, int]:
+def measure_entry(width: int) -> tuple[int, int]:
     """Return the cells of an entry's party and amount."""
     if width < TIGHT_CELLS:
         return 8, 9
-    return (PARTY_CELLS, 11) if width < WIDE_CELLS else (18, AMOUNT_CELLS + 1)
+    if width < WIDE_CELLS:
+        return PARTY_CELLS, 11
+    return 18 if width < VERY_WIDE_CELLS else 26, AMOUNT_CELLS + 1
 
 
 # The sheet -----------------------------------------------------------------------------------------------------------

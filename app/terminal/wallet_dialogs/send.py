@@ -117,7 +117,7 @@ class SendForm(Vertical):
     SendForm .second { width: 6; margin-left: 2; }
     SendForm #send-outage, SendForm #send-unit { display: none; }
     SendForm #send-why { width: 1fr; color: $warning; }
-    SendForm #send-last { height: 2; }
+    SendForm #send-last { height: 2; max-width: 80; }
     SendForm #send-problem { width: 1fr; height: 2; color: $error; }
     SendForm #send-problem.-hindrance { color: $warning; }
     """
@@ -394,7 +394,7 @@ class SendForm(Vertical):
             recipient = parse_link(text, self.app.ledger.decimals).recipient
             return recipient, self.get_name(recipient)
         if self._is_sender(text):
-            raise ChainroomError(f"{self.sender} is the sender. To pay this account, switch to another one first.")
+            raise ChainroomError(f"{self.sender} is the sender. {self._advise_on_sender(text, key)}")
         if not is_address(text):
             names = {recipient.name.casefold(): recipient.name for recipient in self.recipients}
             near = [other.name for other in self.recipients if fold_name(other.name).startswith(fold_name(text))]
@@ -408,6 +408,18 @@ class SendForm(Vertical):
             raise ChainroomError(f"There is no recipient '{clean(text, 20)}'. {hint}")
         address = decode_address(text)
         return address, self.get_name(address)
+
+    def _advise_on_sender(self, name: str, key: str) -> str:
+        """Suggest another wallet's account of the same name, since every wallet begins with the same one."""
+        namesakes = [
+            other.name
+            for other in self.recipients
+            if other.wallet and fold_name(other.name).startswith(fold_name(f"{name.strip()} ("))
+        ]
+        if not namesakes:
+            return "To pay this account, switch to another one first."
+        more = f" Press {key} for a list." if len(namesakes) > 1 else ""
+        return f"Did you mean {namesakes[0]}?{more}"
 
     def _is_sender(self, name: str) -> bool:
         return self._account is not None and fold_name(name) == fold_name(self._account.label)

@@ -6,6 +6,8 @@
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
+from rich.cells import cell_len
+
 from app.base.commands import name_key
 from app.base.formatting import format_amount, format_clock, format_clock_seconds, plural, round_up
 from app.base.glyphs import get_bar
@@ -36,6 +38,7 @@ from app.run.payments.transaction_words import (
 )
 from app.run.protocols.finality import Promise
 from app.views.wallet.balances import AccountView, sort_history
+from app.views.wallet.short_names import cut_apart
 from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN_SYMBOL, Address
@@ -95,6 +98,18 @@ def abbreviate_strangers(rows: Sequence[Payment | Income], holders: Holders) -> 
     texts = {other: holders.write(other) for other in others if holders.get(other) is None}
     parts = find_distinct_parts(texts.values())
     return {other: parts[text] for other, text in texts.items()}
+
+
+def abbreviate_names(rows: Sequence[Payment | Income], holders: Holders, cells: int) -> dict[Address, str]:
+    """Return the names that are too long for a column, shortened so that they differ from the other names."""
+    others = {row.other for row in rows if isinstance(row, Payment) and row.other is not None}
+    names = {other: holder.name for other in others if (holder := holders.get(other)) is not None}
+    known = {*names.values(), *map(holders.describe, (*holders.labels, *holders.elsewhere))}
+    return {
+        other: cut_apart(name, known, cells, keeps_end=other in holders.elsewhere)
+        for other, name in names.items()
+        if cell_len(name) > cells
+    }
 
 
 def build_entry(

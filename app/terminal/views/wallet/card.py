@@ -9,7 +9,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.persistence import PERSISTENCE
 from app.base.text import wrap
 from app.figures.wallet import Asset
-from app.terminal.views.wallet.figure import CRAMPED_CELLS
+from app.terminal.views.wallet.figure import CRAMPED_CELLS, FRAME_CELLS
 from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.widgets import Line, Span
@@ -21,7 +21,6 @@ from app.views.wallet.wallet import Wallets
 
 NOT_SAVED: Final = "Not saved: changes will be lost when this tab closes."
 KEEP: Final = Offer("w Keep it")
-FRAME_CELLS: Final = 4
 
 
 def build_card(

@@ -16,6 +16,8 @@ from app.terminal.widgets.run_memory import OfRun
 
 STILL: Final = WalletFigure(sentence="", title="", assets=())
 """What a sheet needs of a figure in which nothing is a control."""
+FRAME_CELLS: Final = 4
+"""Width of a panel beyond its text."""
 CRAMPED_CELLS: Final = 60  # beside a lesson
 TIGHT_CELLS: Final = 64  # phones have 60: below this width, columns and buttons move together
 

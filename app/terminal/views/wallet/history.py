@@ -13,14 +13,16 @@ from app.run.address_holders import Holders
 from app.run.payments.income import Income
 from app.run.payments.payment import Payment
 from app.run.protocols.finality import get_promise
+from app.terminal.figures.wallet import measure_entry
 from app.terminal.shell.dialogs import build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, Values
-from app.terminal.views.wallet.figure import CRAMPED_CELLS, TIGHT_CELLS, PaymentRows
+from app.terminal.views.wallet.figure import CRAMPED_CELLS, FRAME_CELLS, TIGHT_CELLS, PaymentRows
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import need_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.run_memory import OfRun
 from app.views.wallet.payment_history import (
+    abbreviate_names,
     abbreviate_strangers,
     build_csv,
     build_entry,
@@ -29,6 +31,7 @@ from app.views.wallet.payment_history import (
     filter_payments,
 )
 
+ARROW_CELLS: Final = len("→ ")
 NO_PAYMENTS: Final = (
     f"No payments on this network yet. Press {name_key('wallet.faucet')} for coins, "
     f"{name_key('run.open')} for earlier networks."
@@ -59,7 +62,7 @@ class PaymentHistory(PaymentRows):
         return self.shown[self.cursor] if self.cursor < len(self.shown) else None
 
     def show_payments(self, payments: Sequence[Payment | Income], holders: Holders, empty: str, width: int) -> None:
-        """List the payments that the search finds. ``width`` is that of the view."""
+        """List the payments that the search finds. ``width`` includes the frame."""
         labels = self.app.wallets.labels
         is_narrow = width < 98
         names = holders.labels, holders.elsewhere, holders.participants, labels.records
@@ -81,6 +84,8 @@ class PaymentHistory(PaymentRows):
         self.shown = shown
         is_cramped = width < CRAMPED_CELLS
         parts = abbreviate_strangers(shown, holders) if width < TIGHT_CELLS else {}
+        party_cells, _ = measure_entry(width - FRAME_CELLS)
+        parts |= abbreviate_names(shown, holders, party_cells - ARROW_CELLS)
 
         def build_row(position: int) -> Entry:
             row = shown[position]

@@ -4,6 +4,7 @@ import pytest
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
+from app.base.storage.wallet_files import get_free_path
 from app.terminal.wallet_dialogs.dialogs import ContactDialog
 from chain.ledger.actions import Transfer
 from chain.units import COIN
@@ -12,6 +13,7 @@ from chain.wallet.secret import Secret
 from tests.app.terminal.views.wallet.test_menu import OTHER_PHRASE, choose, fill, write
 from tests.helpers.wallet_player import PASSWORD, play, play_with_coins
 
+THIRD_PHRASE = "letter advice cage absurd amount doctor acoustic avoid letter advice cage above"
 FIRST = "cr1qh0c7q29twyxfhzg32fskp5jsv59e98nnd05ft5"
 SECOND = "cr1qdx66gjzvm7wymf7u28j9r3z6jwek8nn7xfa5pf"
 
@@ -178,3 +180,20 @@ async def test_cancelling_a_list_shows_all_its_payments(home):
         await player.see("→ Sam")
         await player.press("x")
         await player.see("Cancel by replacing: 2 payments", "cancels    4 CR to Baker", "9 CR to Sam")
+
+
+async def test_accounts_of_the_same_name_in_other_wallets_are_suggested_and_stay_distinct(home):
+    async with play_with_coins(home) as player:
+        wallets = player.app.wallets
+        for name, phrase in ("Wallet 2", OTHER_PHRASE), ("Wallet 3", THIRD_PHRASE):
+            other = player.app.keystore.at(get_free_path(player.app.keystore))
+            other.create(Secret(phrase), Secret(PASSWORD), name=name, label="Maya")
+        await player.advance_until(lambda: len(wallets.others) == 2)
+        await player.press("s", *"maya", "enter")
+        await player.see("Maya is the sender. Did you mean Maya (Wallet 2)?")
+        await player.press(*"Maya (Wallet 2)", "enter", "5", "enter")
+        await player.see("You pay 5 CR to Maya (Wallet 2)")
+        await player.sign()
+        await player.pay("Maya (Wallet 3)", "6")
+        await player.sign()
+        await player.see("→ Maya (Wall…2)", "→ Maya (Wall…3)")
