@@ -31,6 +31,7 @@ from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
+from app.terminal.widgets.prose import PROSE_CELLS
 from app.terminal.widgets.workers import start_worker
 
 if TYPE_CHECKING:
@@ -74,6 +75,7 @@ class ChainroomApp(NavigableProgram):
     Input > .input--selection { background: $accent; color: auto; }
     Input > .input--placeholder { color: $muted; text-style: italic; }
     """  # notices get rows of their own, so they cover nothing
+    CSS += f".-wide .prose {{ max-width: {PROSE_CELLS}; }}"
 
     def __init__(
         self,

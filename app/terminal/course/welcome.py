@@ -12,6 +12,7 @@ from app.base.background import IS_POSSIBLE
 from app.base.commands import name_key
 from app.terminal.shell.forms import Dialog, Form, FormButton, Values
 from app.terminal.widgets.buttons import ENTER
+from app.terminal.widgets.prose import PROSE_CELLS
 
 FIRST_LESSON: Final = "your-first-payment"
 
@@ -43,6 +44,10 @@ class FirstRunScreen(Dialog):
         ]
         super().__init__(Form("Welcome to chainroom", lead, others=buttons, way_back="esc look around"))
         self.form.styles.width = "100%"
+
+    def on_mount(self) -> None:
+        """Keep the lines readable in a wide window."""
+        self.form.query_one(".lead").styles.max_width = PROSE_CELLS
 
     def _build_button(self, title: str, key: str, page: str) -> FormButton:
         return FormButton(title, lambda _: self.app.call_later(self.app.action_page, page), key, compact=True)

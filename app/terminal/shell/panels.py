@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, ClassVar, Final, NamedTuple
 from msgspec.structs import replace
 from textual import events
 from textual.content import Content
-from textual.geometry import Offset
+from textual.geometry import Offset, Size
 from textual.style import Style
 from textual.widget import Widget
 
@@ -230,6 +230,8 @@ class Panels(Choosing):
     """Number of panels beside the first one on short and tall terminals; 0 shows all panels as tabs."""
     BESIDE_FROM: ClassVar[int] = 0
     """Columns that this needs, if more than in the narrowest windows."""
+    ALL_FROM: ClassVar[Size | None] = None
+    """Columns and rows from which all panels are shown. The class ``-spread`` is then set, for arranging them."""
     active = 0
     """Index of the panel to show when there isn't room for all."""
     _there: Sequence[Panel] = ()
@@ -240,9 +242,18 @@ class Panels(Choosing):
         """Return all panels in order, with their current titles."""
         raise NotImplementedError
 
+    @property
+    def is_spread(self) -> bool:
+        """Whether the window is large enough for all panels."""
+        if self.ALL_FROM is None:
+            return False
+        window = self.screen.size
+        width = self.size.width or window.width  # a view that was hidden has no size yet
+        return width >= self.ALL_FROM.width and window.height >= self.ALL_FROM.height
+
     def get_location(self) -> Location:
         """Add the open tab."""
-        return replace(super().get_location(), panel=self.active)
+        return replace(super().get_location(), panel=_find_focused(self._there) if self.is_spread else self.active)
 
     def show_location(self, location: Location) -> None:
         """Open the tab first. That of the focused part wins, since the caption may come from a larger window."""
@@ -274,7 +285,11 @@ class Panels(Choosing):
         panels = self.get_panels() if self.screen.is_ready else []
         is_alone = any(panel.is_alone for panel in panels[self.active : self.active + 1])
         beside = 0 if is_narrow or is_alone else self.BESIDE[self.screen.has_class("-tall")]
+        if is_spread := self.is_spread:
+            beside = len(panels)
         there = [panel for panel in panels if panel.is_there and not (beside and panel.is_alone)]
+        if self.has_class("-spread") and not is_spread:
+            self.active = _find_focused(there)  # it stays in view
         state = (panels, beside, self.active, self.size.width)
         if state == self._folded or not there:
             return
@@ -309,6 +324,7 @@ class Panels(Choosing):
         for box in self.query(".panels"):
             box.display = any(panel.display for panel in box.query(".panel"))
         self.set_class(not beside, "-folded")
+        self.set_class(is_spread, "-spread")
 
     def on_click(self, event: events.Click) -> None:
         """Switch to the clicked tab."""
@@ -326,8 +342,11 @@ class Panels(Choosing):
                     yield Offset(x - 1, region.y), partial(self.turn_to, index)
 
     def action_panel(self) -> None:
-        """Switch to the next panel."""
-        if self._turning:
+        """Switch to the next panel. If all are shown, skip those in which nothing can be selected."""
+        if self.has_class("-spread"):
+            later = range(_find_focused(self._turning) + 1, len(self._turning))
+            self.turn_to(next((index for index in later if _find_target(self._turning[index]) is not None), 0))
+        elif self._turning:
             index = max(0, self.active - len(self._there) + len(self._turning))
             self.turn_to((index + 1) % len(self._turning))
 
@@ -336,7 +355,16 @@ class Panels(Choosing):
         panel = self._turning[index]
         self.active = self._there.index(panel)
         self.fold()
-        lists = panel.widget.query("VirtualTable, OptionList")
-        target = next((widget for widget in (panel.widget, *lists) if widget.focusable), None)
-        if target is not None:
+        if (target := _find_target(panel)) is not None:
             target.focus()
+
+
+def _find_target(panel: Panel) -> Widget | None:
+    """Return the part of a panel in which the arrows move."""
+    lists = panel.widget.query("VirtualTable, OptionList")
+    return next((widget for widget in (panel.widget, *lists) if widget.focusable), None)
+
+
+def _find_focused(panels: Sequence[Panel]) -> int:
+    """Return the index of the panel with the focus, or else of the first."""
+    return next((index for index, panel in enumerate(panels) if panel.widget.has_focus_within), 0)

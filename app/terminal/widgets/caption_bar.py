@@ -10,6 +10,7 @@ from textual.widgets import Static
 from app.base.models import CaptionView
 from app.base.text import clean
 from app.terminal.widgets.keys import build_way_back
+from app.terminal.widgets.prose import PROSE_CELLS
 
 MAX_LETTERS: Final = 1300
 """A note and the next caption, at their longest."""
@@ -32,7 +33,9 @@ class CaptionBar(Horizontal):
     CaptionBar > #slide-number {
         width: auto; height: 3; content-align: center middle; color: $muted; link-color: $primary; link-style: none;
     }
+    .-wide.-tall CaptionBar { align-horizontal: center; }
     """
+    DEFAULT_CSS += f".-wide.-tall CaptionBar > #caption {{ max-width: {PROSE_CELLS}; max-height: 50vh; }}"
 
     _view = CaptionView()
 

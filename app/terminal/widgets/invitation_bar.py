@@ -7,6 +7,7 @@ from textual.widgets import Static
 from app.base.models import Invitation
 from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.keys import build_way_back
+from app.terminal.widgets.prose import PROSE_CELLS
 
 
 class InvitationBar(Horizontal):
@@ -26,7 +27,9 @@ class InvitationBar(Horizontal):
 
     def compose(self) -> ComposeResult:
         """Yield the text beside the button and the way out."""
-        yield Static(id="invitation-text", markup=False)
+        text = Static(id="invitation-text", markup=False)
+        text.styles.max_width = PROSE_CELLS
+        yield text
         with Vertical():
             button = KeyButton(key=ENTER, variant="primary", action="app.tour('take')")
             button.can_focus = False

@@ -51,7 +51,7 @@ PEN_RULES: Final[dict[str, Pen]] = {
     "accent": Pen("accent"),
     "brand": Pen("background", is_bold=True, background="primary"),
     "tab": Pen("primary", is_bold=True, background="panel"),
-    "button": Pen("foreground", is_bold=True, background="panel"),
+    "button": Pen("foreground", background="panel"),
     "button-key": Pen("accent", is_bold=True, background="panel"),
     "cursor": Pen("background", is_bold=True, background="primary"),
     "cursor-dim": Pen("foreground", is_bold=True, background="panel"),

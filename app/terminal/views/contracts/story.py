@@ -20,6 +20,7 @@ from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.charts import LineChart
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.prose import PROSE_CELLS
 from app.terminal.widgets.run_memory import OfRun
 from app.views.contracts.reader import Chart, Story
 
@@ -105,7 +106,7 @@ class StoryPanel(Vertical):
     """Where the figure has been dragged to."""
 
     def compose(self) -> ComposeResult:
-        yield Static(id="story-headline", markup=False)
+        yield Static(id="story-headline", classes="prose", markup=False)
         with Horizontal():
             yield FieldList(empty="No data yet")
             with Vertical(id="story-right"):
@@ -113,8 +114,8 @@ class StoryPanel(Vertical):
                     yield LineChart(id=f"story-chart-{index}")
         yield Drawing(id="story-drawing")
         yield FigureView(has_foot=False)
-        yield Static(id="story-caption", markup=False)
-        yield Static(id="story-caveat", markup=False)
+        yield Static(id="story-caption", classes="prose", markup=False)
+        yield Static(id="story-caveat", classes="prose", markup=False)
 
     def show(self, story: Story, *, has_audience: bool = False) -> None:
         if has_audience and story.main_fields is not None:
@@ -196,7 +197,8 @@ class StoryPanel(Vertical):
             chart.display = index < charts
 
     def _count_rows(self, text: str) -> int:
-        return len(wrap(text, max(1, self.size.width - 2))) if text else 0
+        width = min(self.size.width, PROSE_CELLS) if self.screen.has_class("-wide") else self.size.width
+        return len(wrap(text, width - 2)) if text else 0
 
 
 def _show_chart(chart: LineChart, model: Chart) -> None:

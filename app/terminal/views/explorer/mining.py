@@ -44,7 +44,7 @@ class MiningPage(Choosing, RunScreen):
         yield LiveStrip(id="mining-strip", classes="panel")
         yield MinerList(classes="panel")
         yield FieldList(id="mining-turn", classes="panel", empty="Nobody: no node is running")
-        yield Static(id="mining-note", markup=False)
+        yield Static(id="mining-note", classes="prose", markup=False)
 
     def on_mount(self) -> None:
         """Show the run at once."""

@@ -21,7 +21,7 @@ class ResultNotes(VerticalScroll):
     """
 
     def compose(self) -> ComposeResult:
-        yield Static(markup=False)
+        yield Static(markup=False, classes="prose")
 
     def allow_focus(self) -> bool:
         """Take the focus only if there is something to scroll."""

@@ -1,7 +1,7 @@
-"""The mempool view: the bids for a node's next block, and as tabs its tables and charts.
+"""The mempool view: the bids for a node's next block, and its tables and charts, as tabs or beside them.
 
-Select a node with ``[`` and ``]`` or in the table. While the run is playing, the visible panel is updated every second
-frame, and the lists less often.
+Select a node with ``[`` and ``]`` or in the table. While the run is playing, the visible panels are updated every
+second frame, and the lists less often.
 """
 
 from functools import cached_property
@@ -11,6 +11,7 @@ from textual import getters, on
 from textual.actions import SkipAction
 from textual.app import ComposeResult
 from textual.containers import Vertical
+from textual.geometry import Size
 from textual.widgets import Input, Static
 
 from app.base.entities import Entity
@@ -54,6 +55,7 @@ class MempoolView(Panels, View):
 
     BINDINGS = [*get_bindings("mempool"), bind("escape", "leave_tip", "mempool.leave", "Leave the tip field")]
     BESIDE = (0, 0)
+    ALL_FROM = Size(170, 44)
     FRAMES = 2  # between updates of the figure and the charts
     SCOPED_CSS = False  # the rules match size classes of the screen
     DEFAULT_CSS = """
@@ -61,6 +63,10 @@ class MempoolView(Panels, View):
     MempoolView LiveStrip { height: 1; }
     .-tall MempoolView LiveStrip { height: 5; }
     MempoolView .panel { height: 1fr; }
+    MempoolView.-spread { layout: grid; grid-size: 3; grid-rows: 5 1fr 1fr 1fr; }
+    MempoolView.-spread > LiveStrip { column-span: 3; }
+    MempoolView.-spread > #mempool-list { column-span: 2; }
+    MempoolView.-spread > #mempool-queue { row-span: 2; }
     MempoolView #mempool-ladder Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
     MempoolView #mempool-ladder Static { height: 1; color: $foreground; padding: 0 1; }
     MempoolView #mempool-ladder VirtualTable { height: 1fr; }
@@ -76,7 +82,7 @@ class MempoolView(Panels, View):
         return Pace(FRAMES_PER_LIST)
 
     def compose(self) -> ComposeResult:
-        """Lay out the strip, and below it the panels, of which one is visible."""
+        """Lay out the strip, and below it the panels."""
         yield LiveStrip()
         yield BidQueue(id="mempool-queue", classes="panel entry")
         yield VirtualTable((), id="mempool-list", classes="panel")
@@ -103,7 +109,7 @@ class MempoolView(Panels, View):
         """Update the panels to the cursor."""
         world = session.simulation.world
         at_us = session.cursor_us
-        if is_due := self.pace.is_due(session, self._node, self._tip, self.active):
+        if is_due := self.pace.is_due(session, self._node, self._tip, self.active, self.is_spread):
             self._mempool = get_mempool(world, self._node, at_us)
         mempool = self._mempool
         assert mempool is not None
@@ -115,10 +121,10 @@ class MempoolView(Panels, View):
         self.fold()
         if is_due:
             self.query_one(LiveStrip).show_run(session, self._node)
-            self._show_panel(session, mempool)
+            self._show_panels(session, mempool)
 
-    def _show_panel(self, session: Session, mempool: Mempool) -> None:
-        """Update the visible one of the figure, the summary, the quotes and the charts."""
+    def _show_panels(self, session: Session, mempool: Mempool) -> None:
+        """Update the visible ones of the figure, the summary, the quotes and the charts."""
         world = session.simulation.world
         if self.queue.display:
             self.queue.show(read_bids(world, mempool, self.app.own_addresses), get_holders(self.app, world))

@@ -1,4 +1,4 @@
-"""The wallet view: the figure ``wallet`` with its send form, and as tabs its numbers, the accounts and the contacts.
+"""The wallet view: the figure ``wallet`` with its send form, its numbers, the accounts and the contacts.
 
 Shows the run at the session's cursor as the wallet's node sees it. Addresses and balances are public, so they stay
 visible while the wallet is locked. This module arranges the parts and binds the keys; ``card`` and ``history`` fill
@@ -13,11 +13,12 @@ from textual import events, getters, on
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
 from textual.content import Content
+from textual.geometry import Size
 from textual.widgets import Button, Static
 
 from app.base.commands import WALLET_GROUP, name_key
 from app.base.entities import Entity
-from app.base.models import Cell, Explanation
+from app.base.models import Cell, Explanation, Tone
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, wrap
 from app.run.address_holders import Holders, write_address
@@ -35,8 +36,8 @@ from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.wallet.accounts import get_coins
-from app.terminal.views.wallet.card import FRAME_CELLS, build_card, build_invitation
-from app.terminal.views.wallet.figure import CRAMPED_CELLS, Balances
+from app.terminal.views.wallet.card import build_card, build_invitation
+from app.terminal.views.wallet.figure import CRAMPED_CELLS, FRAME_CELLS, Balances
 from app.terminal.views.wallet.history import ELSEWHERE, NO_PAYMENTS, PaymentHistory
 from app.terminal.wallet_dialogs.dialogs import ContactDialog, list_recipients
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -51,10 +52,11 @@ from app.terminal.wallet_dialogs.pay import (
 )
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
-from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Lines
+from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
 from app.terminal.widgets.buttons import KeyButton, fit_row
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind, build_key_link
+from app.terminal.widgets.prose import PROSE_CELLS
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import Location, write_subject
@@ -73,6 +75,8 @@ OF_AUTHOR: Final = "This account belongs to the caption's author. You can only v
 FORM_ROWS: Final = 7
 """With its heading."""
 SIDE_CELLS: Final = 42
+SPREAD_SIDE_CELLS: Final = 58
+"""In a large window, where the lists reach down beside the history."""
 LIST_ROWS: Final = 11
 ROOMY_ROWS: Final = 28
 """From this height of the window on, the large digits stay beside the send form."""
@@ -89,10 +93,10 @@ class WalletView(Panels, View):
     BESIDE = (0, 2)
     FRAMES = 4  # between fee estimates
     BESIDE_FROM = 114
+    ALL_FROM = Size(160, 40)
     DEFAULT_CSS = """
-    WalletView { layout: vertical; }
-    WalletView > #wallet-upper { height: 13; }
-    WalletView #wallet-side { width: 42; }
+    WalletView { layout: grid; grid-size: 2; grid-columns: 42 1fr; grid-rows: 13 1fr 1; }
+    WalletView > #wallet-history, WalletView > #wallet-tools { column-span: 2; }
     WalletView #wallet-main { padding: 0 1; }
     WalletView #wallet-contacts { height: 5; }
     WalletView Balances { height: 3; }
@@ -106,10 +110,15 @@ class WalletView(Panels, View):
     WalletView #wallet-none Horizontal { width: auto; height: auto; }
     WalletView.-formless #wallet-divider, WalletView.-formless #wallet-send { display: none; }
     WalletView.-authors #wallet-actions, WalletView.-authors > #wallet-tools { visibility: hidden; }
+    WalletView.-none { layout: vertical; }
     WalletView.-none > * { display: none; }
     WalletView.-none > #wallet-none { display: block; }
-    WalletView.-folded #wallet-side { width: 1fr; }
-    WalletView.-folded #wallet-contacts { height: 1fr; }
+    WalletView.-folded { grid-size: 1; grid-columns: 1fr; }
+    WalletView.-spread { grid-columns: 58 1fr; }
+    WalletView.-spread > #wallet-side { row-span: 3; }
+    WalletView.-folded > #wallet-history, WalletView.-folded > #wallet-tools,
+    WalletView.-spread > #wallet-history, WalletView.-spread > #wallet-tools { column-span: 1; }
+    WalletView.-folded #wallet-contacts, WalletView.-spread #wallet-contacts { height: 1fr; }
     """
 
     app: WalletProgram
@@ -125,26 +134,25 @@ class WalletView(Panels, View):
     _fees: tuple[FeeChoice, ...] = ()
 
     def compose(self) -> ComposeResult:
-        with Horizontal(id="wallet-upper"):
-            with Vertical(id="wallet-side", classes="panels"):
-                yield VirtualTable(ACCOUNT_COLUMNS, id="wallet-accounts", classes="panel", empty="No account")
-                yield VirtualTable(
-                    CONTACT_COLUMNS,
-                    id="wallet-contacts",
-                    classes="panel",
-                    empty=f"Press {name_key('wallet.contact')} to add one",
-                )
-                yield FieldList(id="wallet-numbers", classes="panel")
-                with Horizontal(id="wallet-actions", classes="buttons"):
-                    key = name_key("wallet.add")
-                    yield _build_button("+ Account", key, tooltip=f"Add an account ({key})")
-                    yield _build_button("Restore", "r", tooltip="Restore from a recovery phrase (r)")
-                    yield _build_button("Lock", "l", id="do-lock", tooltip="Lock or unlock (l)")
-            with Vertical(id="wallet-main", classes="panel"):
-                yield Balances()
-                yield Lines(id="wallet-card")
-                yield Static("── Send " + "─" * 200, id="wallet-divider")
-                yield SendForm(id="wallet-send")
+        with Vertical(id="wallet-side", classes="panels"):
+            yield VirtualTable(ACCOUNT_COLUMNS, id="wallet-accounts", classes="panel", empty="No account")
+            yield VirtualTable(
+                CONTACT_COLUMNS,
+                id="wallet-contacts",
+                classes="panel",
+                empty=f"Press {name_key('wallet.contact')} to add one",
+            )
+            yield FieldList(id="wallet-numbers", classes="panel")
+            with Horizontal(id="wallet-actions", classes="buttons"):
+                key = name_key("wallet.add")
+                yield _build_button("+ Account", key, tooltip=f"Add an account ({key})")
+                yield _build_button("Restore", "r", tooltip="Restore from a recovery phrase (r)")
+                yield _build_button("Lock", "l", id="do-lock", tooltip="Lock or unlock (l)")
+        with Vertical(id="wallet-main", classes="panel"):
+            yield Balances()
+            yield Lines(id="wallet-card")
+            yield Static("── Send " + "─" * 200, id="wallet-divider")
+            yield SendForm(id="wallet-send")
         # the entry: in a field of the form, keys such as f would be typed
         yield PaymentHistory(id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
         with Horizontal(id="wallet-tools", classes="buttons"):
@@ -183,6 +191,13 @@ class WalletView(Panels, View):
     @property
     def _is_folded(self) -> bool:
         return self._width < self.BESIDE_FROM or not self.screen.has_class("-tall")
+
+    @property
+    def _side_cells(self) -> int:
+        """Width of the lists beside the card."""
+        if self.is_spread:
+            return SPREAD_SIDE_CELLS
+        return 0 if self._is_folded else SIDE_CELLS
 
     def turn_to(self, index: int) -> None:
         """Switch to a list, or to the history below the balances."""
@@ -251,7 +266,7 @@ class WalletView(Panels, View):
         self._show_account(session, account, view, holders)
         listed = view.list_history()
         empty = ELSEWHERE if any(view.payments or view.balance.confirmed for view in views) else NO_PAYMENTS
-        self.history.show_payments(listed, holders, empty, self.size.width)
+        self.history.show_payments(listed, holders, empty, width - SPREAD_SIDE_CELLS if self.is_spread else width)
         self._show_replacing()
         self.fold()
 
@@ -299,7 +314,7 @@ class WalletView(Panels, View):
         payments = self.app.payments
         hindrance = payments.find_hindrance(account)
         has_form = not self.has_class("-formless")
-        cells = self._width - FRAME_CELLS - (0 if self._is_folded else SIDE_CELLS)
+        cells = self._width - FRAME_CELLS - self._side_cells
         holdings = payments.list_holdings(account.address)
         assets = list_assets(payments.world, view.balance, holdings)
         has_room = not has_form or self.screen.size.height >= ROOMY_ROWS + self.form.outage_rows
@@ -320,18 +335,20 @@ class WalletView(Panels, View):
             is_sending=self._is_sending,
         )
         if not (has_form and self._is_folded):  # a small window needs these rows for the form
-            lines += ([(line, "text")] for line in wrap(describe_income(self.app, account.address), cells) if line)
-            lines += ([(line, "warning")] for line in wrap(payments.describe_stand_in(), cells) if line)
+            lines += _wrap_prose(describe_income(self.app, account.address), "text", cells)
+            lines += _wrap_prose(payments.describe_stand_in(), "warning", cells)
         if lending:
             lines.append([(lending, "muted")])
         elif not has_form:  # which would say so
-            lines += ([(line, "warning")] for line in wrap(hindrance or self.form.describe_outage(), cells) if line)
+            lines += _wrap_prose(hindrance or self.form.describe_outage(), "warning", cells)
         card = self.query_one("#wallet-card", Lines)
         card.show(lines)
         card.styles.height = len(lines)
         rows = 2 + digit_rows + len(lines) + (FORM_ROWS + self.form.outage_rows if has_form else 0)
         has_lists = self.active or not self._is_folded
-        self.query_one("#wallet-upper").styles.height = max(rows, LIST_ROWS) if has_lists else rows
+        upper_rows = max(rows, LIST_ROWS) if has_lists and not self.is_spread else rows
+        if self.is_new("rows", upper_rows):
+            self.styles.grid_rows = f"{upper_rows} 1fr 1"
         self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, holdings))
         names = holders.labels, self.app.wallets.others, holders.participants, self.app.wallets.contacts
         if self.is_new("known", (names, self.app.wallets.accounts, account)):
@@ -472,6 +489,10 @@ class WalletView(Panels, View):
             self.screen.action_why()
         else:
             super().open_chosen()
+
+
+def _wrap_prose(text: str, tone: Tone, cells: int) -> list[Line]:
+    return [[(line, tone)] for line in wrap(text, min(cells, PROSE_CELLS)) if line]
 
 
 def _build_button(title: str, key: str, **options: Any) -> KeyButton:
