@@ -12,7 +12,13 @@ from app.run.payments.payment import Payment, read_payment
 from app.run.payments.refusals import list_refused
 from app.run.payments.token_payments import find_signed_payment
 from app.run.payments.transaction_view import State, Submission, TransactionViews
-from app.run.payments.transaction_words import describe_difference, describe_reason, describe_why, name_inclusion
+from app.run.payments.transaction_words import (
+    describe_difference,
+    describe_reason,
+    describe_risk,
+    describe_why,
+    name_inclusion,
+)
 from app.run.protocols.finality import get_promise
 from chain.ledger.actions import Action, Batch
 from chain.node.transaction_records import TransactionRecord
@@ -131,6 +137,8 @@ def _describe_progress(payment: Payment) -> str:
         where += f", for a fee of {format_coins(view.fee, world.setup.ledger, 3)}"
     if payment.state == "failed":
         return f"{where}. {describe_why(view)}"
+    if view.is_at_risk:
+        return f"{where}. {describe_risk(view, is_yours=True)}"
     if view.state == "final" and view.side is not None:
         return f"{where}. {describe_difference(view, is_yours=True)}"
     if view.state == "final":

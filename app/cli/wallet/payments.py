@@ -27,7 +27,7 @@ from app.run.payments.fee_estimates import NORMAL_TIP
 from app.run.payments.income import Income
 from app.run.payments.income_words import describe_income, describe_outcome, name_income
 from app.run.payments.payment import Payment, TokenAmount, format_change, format_signed, read_payment
-from app.run.payments.transaction_words import describe_why, name_approval
+from app.run.payments.transaction_words import AT_RISK, describe_risk, describe_why, name_approval, name_state
 from app.views.wallet.balances import AccountView
 from app.views.wallet.batch_payments import FindAddress, ParsedPayments, parse_payments
 from app.views.wallet.payment_history import GetLabel, build_csv, describe_other, filter_payments, unfold
@@ -66,21 +66,26 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
     views = {row.id: row.view for row in rows if isinstance(row, Payment)}
     income = [row for row in rows if isinstance(row, Income)]
     fields = _list_entries(found, rows, get_label) if as_json else []
-    table = [(format_clock(row.time_us), row.state, *_describe_row(row, holders)) for row in rows]
+    table = [(format_clock(row.time_us), *_describe_row(row, holders)) for row in rows]
     unsettled = (view for view in views.values() if view.trouble or view.is_waiting)
     reasons = [f"{format_clock(view.submission.submitted_us)} {view.state}: {describe_why(view)}" for view in unsettled]
+    reasons += (
+        f"{format_clock(view.submission.submitted_us)} {AT_RISK}: {describe_risk(view, is_yours=True)}"
+        for view in views.values()
+        if view.is_at_risk
+    )
     reasons += (
         f"{format_clock(row.time_us)} {row.state}: {describe_outcome(row)}" for row in income if not row.is_paid
     )
     print_result(as_json, fields, [("TIME", "STATE", "WHO", "AMOUNT", "MEMO"), *table], *reasons)
 
 
-def _describe_row(row: Payment | Income, holders: Holders) -> tuple[str, str, str]:
-    """Return who, the amount and the memo."""
+def _describe_row(row: Payment | Income, holders: Holders) -> tuple[str, str, str, str]:
+    """Return the state, who, the amount and the memo."""
     if isinstance(row, Income):
-        return name_income(row), format_signed(row.amount, holders.ledger, 9), describe_income(row, 9)
+        return row.state, name_income(row), format_signed(row.amount, holders.ledger, 9), describe_income(row, 9)
     memo = row.memo or name_approval(row.view, holders)
-    return describe_other(row, holders), format_change(row, holders.ledger, 9), memo
+    return name_state(row), describe_other(row, holders), format_change(row, holders.ledger, 9), memo
 
 
 def _list_entries(

@@ -66,6 +66,11 @@ class Payment(NamedTuple):
         return "failed" if self.is_declined else self.view.state
 
     @property
+    def is_at_risk(self) -> bool:
+        """Whether it has been paid, but is final only on its node's side."""
+        return self.view.is_at_risk and not self.is_declined
+
+    @property
     def is_declined(self) -> bool:
         return self.tokens is not None and self.tokens.is_declined
 

@@ -228,6 +228,17 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
         """How the observing node stands, if its chain has it in a block that the rest of the network doesn't share."""
         return None if self.block is None else self.observer.find_side(self.block)
 
+    @cached_property
+    def is_at_risk(self) -> bool:
+        """Whether it is final for its node but not on the main chain, and the main chain isn't merely catching up."""
+        own = self.at_node
+        if own.block is None or own.state != "final" or self.in_network.state == "final":
+            return False
+        main_head = self.observer.see_from(None).head
+        shared_height = own.observer.shared_height
+        is_on_rival_branch = shared_height < min(own.block.height, main_head.height)
+        return is_on_rival_branch or not self.observer.can_reach(main_head, self.node)
+
     # What it cost and moved ------------------------------------------------------------------------------------------
 
     @property

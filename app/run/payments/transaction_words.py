@@ -22,6 +22,7 @@ from app.run.faults.side_words import describe_quorum, describe_turnout, name_ho
 from app.run.payments.action_words import describe_action
 from app.run.payments.payment import Payment
 from app.run.payments.transaction_view import SideStanding, State, TransactionView, TransactionViews
+from app.run.protocols.finality import get_promise
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.ledger.actions import Batch, Call, Create, Deposit, Exit, Transfer, Vote
@@ -40,6 +41,19 @@ STATE_MARKS: Final[dict[State, tuple[str, Tone]]] = {
     "expired": ("✖", "stale"),
     "refused": ("✖", "bad"),
 }
+AT_RISK: Final = "at risk"
+RISK_MARK: Final[tuple[str, Tone]] = ("▲", "warning")
+
+
+def name_state(payment: Payment) -> str:
+    """Return a payment's state as people read it. Programs read ``state``, which is never ``at risk``."""
+    return AT_RISK if payment.is_at_risk else payment.state
+
+
+def get_mark(payment: Payment) -> tuple[str, Tone]:
+    """Return the glyph and the tone that go with ``name_state``."""
+    return RISK_MARK if payment.is_at_risk else STATE_MARKS[payment.state]
+
 
 # What it did ---------------------------------------------------------------------------------------------------------
 
@@ -183,8 +197,11 @@ def name_inclusion(view: TransactionView, *, is_yours: bool) -> str:
     assert view.block is not None
     if view.side is None:
         return str(view.height)
-    whose = "your" if is_yours else f"{_name(view.observer.world, view.node)}'s"
-    return number_block(view, view.block) + _SIDES[view.side].format(whose=whose)
+    return number_block(view, view.block) + _SIDES[view.side].format(whose=_name_owner(view, is_yours=is_yours))
+
+
+def _name_owner(view: TransactionView, *, is_yours: bool) -> str:
+    return "your" if is_yours else f"{_name(view.observer.world, view.node)}'s"
 
 
 def name_difference(view: TransactionView, *, is_brief: bool = False) -> str:
@@ -204,6 +221,9 @@ def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str
     own = view.at_node
     network = view.in_network
     node = name_own_node(view, is_yours=is_yours)
+    if view.is_at_risk and network.block is not None:
+        outcome = "failed" if network.has_failed else "is not final yet"
+        return f"The main chain has it in block {network.height}, where it {outcome}."
     if own.block is network.block:
         if own.side is not None:
             return "Nodes on the other side don't have this block."
@@ -213,6 +233,14 @@ def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str
     if network.block is not None:
         return f"The main chain has it in another block, at height {network.height}."
     return f"It is not on the main chain, so it will be undone if {node} switches to that chain."
+
+
+def describe_risk(view: TransactionView, *, is_yours: bool = False) -> str:
+    """Return why a transaction is at risk."""
+    whose = _name_owner(view, is_yours=is_yours)
+    final = get_promise(view.observer.world).final
+    warning = f"Don't rely on it yet: it is {final} only on {whose} side."
+    return f"{warning} {describe_difference(view, is_yours=is_yours)}"
 
 
 # Why -----------------------------------------------------------------------------------------------------------------

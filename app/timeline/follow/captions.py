@@ -10,7 +10,15 @@ from app.run.advice import get_advice
 from app.run.blocks.heads import get_canonical, name_block
 from app.run.blocks.index import get_index
 from app.run.faults.liveness import get_interval_us
-from app.run.payments.transaction_words import describe_deed, describe_reason, describe_why, has_no_effect, name_reason
+from app.run.payments.transaction_words import (
+    AT_RISK,
+    describe_deed,
+    describe_reason,
+    describe_risk,
+    describe_why,
+    has_no_effect,
+    name_reason,
+)
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import describe_role, get_presentation
 from app.timeline.follow.journey import Journey, Stage, estimate_final_us
@@ -38,6 +46,8 @@ class Captioner:
     def build(self) -> Caption:
         """Return the caption of the current stage."""
         journey = self.journey
+        if self.view.is_at_risk:
+            return Caption(AT_RISK.capitalize(), "warning", describe_risk(self.view))
         if journey.dead_end:
             return self._describe_dead_end()
         is_spreading = journey.stage in (Stage.SIGNED, Stage.SPREADING, Stage.BLOCK)

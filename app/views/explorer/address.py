@@ -24,7 +24,7 @@ from app.run.payments.payment import Payment, format_change, format_signed, read
 from app.run.payments.token_payments import find_signed_payment
 from app.run.payments.tokens import get_token
 from app.run.payments.transaction_view import TransactionViews
-from app.run.payments.transaction_words import STATE_MARKS
+from app.run.payments.transaction_words import AT_RISK, get_mark
 from app.views.explorer.contract_tables import build_contract_fields, build_contract_tables
 from app.views.explorer.model import Page
 from app.views.explorer.status import get_block_status
@@ -246,16 +246,17 @@ def _build_history(views: TransactionViews, holders: Holders, address: Address, 
         payment = read_payment(view, address)
         if not payment.amount:
             payment = find_signed_payment(view, address) or payment
-        mark, tone = STATE_MARKS[payment.state]
+        mark, tone = get_mark(payment)
         side = _get_side(holders, payment)
         outside = "waiting" if view.is_waiting else view.state
+        location = outside if view.block is None else f"#{view.height}"
         return (
             Cell(mark, tone),
             Cell(format_clock(record.submitted_us), "muted"),
             Cell(side.arrow),
             Cell(side.other),
             Cell(side.amount, "muted" if view.ending else side.tone),
-            Cell(outside if view.block is None else f"#{view.height}", tone),
+            Cell(AT_RISK if payment.is_at_risk else location, tone),
             Cell(side.note, "muted"),
         )
 

@@ -14,9 +14,12 @@ from app.run.blocks.index import get_index
 from app.run.blocks.known_chain import KnownChain
 from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.run.payments.transaction_words import (
+    AT_RISK,
+    RISK_MARK,
     STATE_MARKS,
     describe_difference,
     describe_reason,
+    describe_risk,
     describe_why,
     has_no_effect,
     name_inclusion,
@@ -136,6 +139,8 @@ class Status(NamedTuple):
 
     @property
     def tone(self) -> Tone:
+        if self.view.is_at_risk:
+            return RISK_MARK[1]
         state = "failed" if has_no_effect(self.view) else self.view.state
         return STATE_MARKS[state][1] if self.view.obstacle is None and self.view.side is None else "warning"
 
@@ -175,6 +180,8 @@ class Status(NamedTuple):
         """Why it is in its state, and what that guarantees."""
         view = self.view
         world = view.observer.world
+        if view.is_at_risk:
+            return describe_risk(view, is_yours=self.is_yours)
         if view.block is not None:
             difference = describe_difference(view, is_yours=self.is_yours)
             is_canonical = view.block is view.in_network.block
@@ -184,6 +191,8 @@ class Status(NamedTuple):
         return f"{describe_why(view)} {_IN_THE_MEMPOOLS}" if is_in_mempools else describe_why(view)
 
     def __str__(self) -> str:
+        if self.view.is_at_risk:
+            return f"{RISK_MARK[0]} {AT_RISK} · {self.words}"
         return f"{STATE_MARKS[self.view.state][0]} {self.words}"
 
 

@@ -73,6 +73,8 @@ def _list_end(world: World, status: Status) -> list[Timed]:
     if view.block is not None:
         joined_us = view.moves[-1].time_us
         steps = _list_confirmations(world, view, view.block) or [_date(NEVER, "✓", status.words, "good")]
+        if view.is_at_risk:
+            steps.append(_date(NEVER, "▲", "not final on the main chain", "warning"))
         return [_date(joined_us, "✖", "failed: only the fee is paid", "bad"), *steps] if has_no_effect(view) else steps
     if view.is_waiting:
         waiting = "waiting for a block" if view.undecided_block is None else "waiting for a decision"

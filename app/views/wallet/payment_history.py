@@ -28,13 +28,15 @@ from app.run.payments.income_words import INCOME_MARKS, describe_income, name_in
 from app.run.payments.payment import Payment, format_change, format_signed
 from app.run.payments.transaction_view import State, TransactionView
 from app.run.payments.transaction_words import (
-    STATE_MARKS,
     describe_difference,
     describe_reason,
+    describe_risk,
     describe_why,
+    get_mark,
     name_approval,
     name_difference,
     name_reason,
+    name_state,
 )
 from app.run.protocols.finality import Promise
 from app.views.wallet.balances import AccountView, sort_history
@@ -124,10 +126,7 @@ def build_entry(
 ) -> Entry:
     """Return a payment as a row of the figure. A cramped one has only the progress."""
     view = payment.view
-    glyph, tone = STATE_MARKS[payment.state]
-    if _is_final_on_one_side(view):
-        glyph = "▲"
-        tone = "warning"
+    glyph, tone = get_mark(payment)
     other = describe_other(payment, holders)
     label = label or ("" if payment.memo and other.endswith(payment.memo) else payment.memo)  # "← faucet"
     if _is_deed(payment):  # the verb would leave no room for the contract's name
@@ -154,7 +153,7 @@ def build_entry(
         id=f"entry {payment.id.hex()[:16]} {payment.part}",
         label="",
         state=state,
-        status=Cell(f"{glyph} {_name_state(payment)}", tone),
+        status=Cell(f"{glyph} {name_state(payment)}", tone),
         party=other,
         is_named=payment.other is None or holders.get(payment.other) is not None,
         what=change if payment.tokens or is_cramped else f"{change} {COIN_SYMBOL}",
@@ -192,15 +191,6 @@ def build_income_entry(income: Income, ledger: LedgerParameters, *, is_narrow: b
     )
 
 
-def _is_final_on_one_side(view: TransactionView) -> bool:
-    """Return whether a payment is final for the user's node, in a block that the main chain doesn't have."""
-    return view.state == "final" and view.block is not view.in_network.block
-
-
-def _name_state(payment: Payment) -> str:
-    return "at risk" if _is_final_on_one_side(payment.view) else payment.state
-
-
 def _is_deed(payment: Payment) -> bool:
     """Return whether the account does something other than paying, such as calling a contract."""
     return payment.is_outgoing and not payment.tokens and not payment.action.get_payments()
@@ -224,7 +214,7 @@ def name_payment(payment: Payment, holders: Holders) -> str:
 
 def describe_payment(payment: Payment, holders: Holders) -> str:
     """Return amount, counterparty and state: ``−5 → Omar: final``."""
-    return f"{name_payment(payment, holders)}: {_name_state(payment)}"
+    return f"{name_payment(payment, holders)}: {name_state(payment)}"
 
 
 def compute_row_key(payment: Payment | Income) -> object:
@@ -235,7 +225,7 @@ def compute_row_key(payment: Payment | Income) -> object:
     view = payment.view
     reached = view.nodes_reached if view.is_waiting else 0
     difference = name_difference(view)
-    progress = view.block, view.standing, view.confirmations, reached, view.trouble, difference
+    progress = view.block, view.standing, view.is_at_risk, view.confirmations, reached, view.trouble, difference
     return view.id, payment.fee, payment.tokens, progress
 
 
@@ -299,9 +289,9 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
     to_others = {} if view.obstacle else _TO_OTHERS
     before, after = (_TO_SELLERS, {}) if is_sale else ({}, to_others)
     text = f"{before.get(payment.state, '')} {_EXPLAIN[payment.state]} {after.get(payment.state, '')}"
-    if _is_final_on_one_side(view):
-        text = "Don't rely on the payment yet: block {view.height} is {promise.final} only on your side."
-    if view.block is not None:
+    if payment.is_at_risk:
+        text = describe_risk(view, is_yours=True)
+    elif view.block is not None:
         text = f"{text.rstrip()} {describe_difference(view, is_yours=True)}"
     rule = "" if view.trouble is None else view.trouble.rule
     advice = get_advice(rule) if payment.state == "refused" else ""
@@ -417,6 +407,7 @@ def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel
     parties = [party for party in (payment.other, payment.view.sender) if party is not None]
     texts = [
         payment.state,
+        name_state(payment),
         "out sent" if payment.is_outgoing else "in received",
         describe_other(payment, holders),
         *(holders.describe(party) for party in parties),

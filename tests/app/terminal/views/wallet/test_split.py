@@ -50,3 +50,7 @@ async def test_a_payment_that_is_final_only_on_the_side_that_is_behind_is_shown_
         await player.until(lambda: player.payments[0].state == "final")
         await player.see("▲ at risk")
         assert player.text.count("✔ final") == 1, "only the faucet's payment, which both sides have"
+        player.app.open_entity(Entity("transaction", player.payments[0].id))
+        await player.see("▲ at risk · in block", "only on your side")
+        await player.press("v")
+        await player.see("not final on the main chain")
