@@ -6,7 +6,8 @@ and later prevoted another without being allowed to release their lock (amnesia)
 is proven once no validator can produce the two thirds of prevotes that would have released the lock.
 
 EOS. Two conflicting irreversible blocks each need more than two thirds of the producers, so at least a third confirmed
-blocks on both branches. Their signed headers prove a fault only if those blocks have the same height.
+blocks on both branches. Honest producers can do that too, so only those who confirmed two blocks of the same height
+are named. Even that is no proof here: unlike in EOSIO, an honest producer may sign a height again on another branch.
 
 Source: CometBFT, spec/light-client/accountability.md ("equivocation" and "amnesia"); arXiv:1807.04938, lines 28 and 29
 of Algorithm 1; EOSIO block_header_state.cpp (``producer_double_confirm`` forbids the same on one branch).

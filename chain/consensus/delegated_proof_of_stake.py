@@ -12,10 +12,10 @@ the lag of 325 blocks or more with 21 producers and 12 slots each. In BitShares,
 the producers have built on it.
 
 Finality. Under the EOS rule, the two sides of a partition cannot both make blocks irreversible while fewer than a third
-of the producers are Byzantine. An honest producer never confirms two blocks of one height, but it is not locked to a
-branch: partitions that keep moving producers between branches can make both irreversible. The fork choice prefers the
-highest irreversible block, then the longest branch. Under the BitShares rule, a producer that switches branches counts
-on both, so finality is only by depth and a partition can revert it.
+of the producers are Byzantine. But a producer is not locked to a branch, so a series of partitions can make two
+branches irreversible even if all producers are honest. The fork choice prefers the highest irreversible block, then the
+longest branch. Under the BitShares rule, a producer that switches branches counts on both, so finality is only by
+depth and a partition can revert it.
 
 Sources: EOSIO 1.8, libraries/chain/block_header_state.cpp (``next``, ``calc_dpos_last_irreversible``,
 ``get_scheduled_producer``), plugins/producer_plugin (watermarks), fork_database.cpp (``by_lib_block_num``); BitShares,
@@ -348,7 +348,7 @@ class Producer(RunningAgent):
         state: DelegatedState = head.state
         if state.slot >= data or rules.get_turn(state, data) != self.index:
             return self.plan(view)
-        # never confirm heights it may have signed on another branch (producer_plugin, watermarks)
+        # confirm no earlier block at a height that it may have signed on another branch (producer_plugin, watermarks)
         confirmed = min(max(0, head.height - self._watermark), head.height - state.confirmations.irreversible)
         seal = DelegatedSeal(data, confirmed if rules.is_eos and self._watermark else 0)
         self._watermark = max(self._watermark, head.height + 1)

@@ -5,7 +5,7 @@ Stakeholders approve up to thirty candidates with a ``Vote``, and each candidate
 and the candidates with the most stake become the next producers.
 
 EOS: The block that counts the votes proposes the new schedule. The schedule is pending once that block is irreversible,
-and active once the block that made it pending is irreversible too. So branches never disagree about the producers. An
+and active once the block that made it pending is irreversible too. So branches agree on them while finality holds. An
 election that yields fewer producers than before is ignored. BitShares: The new schedule is active at once, and its
 producers take turns from the next round on.
 

@@ -327,7 +327,7 @@ EOS: Final = replace(
     texts=f"""{BITSHARES.texts}
 final: consensus/finality
 More than two thirds of the producers have seen this block proposed as irreversible. One partition can't undo it as
-long as fewer than a third of them are dishonest. In rare cases, a series of partitions can.
+long as fewer than a third of them are dishonest. A series of partitions can, even if all of them are honest.
 
 not final: consensus/finality
 The block is not irreversible yet. Two thirds of the producers must confirm it, and then two thirds must build on those
@@ -339,7 +339,7 @@ producers is proposed as irreversible. Once more than two thirds have seen that 
 
 proposed: dpos/double-confirm
 More than two thirds of the producers have confirmed this block. It becomes irreversible once as many producers have
-built on that proposal. No producer confirms two blocks at the same height.
+built on that proposal. Until then, they may still switch to another branch.
 """,
 )
 PRESENTATION: Final = replace(EOS, choose=lambda rules: EOS if rules.is_eos else BITSHARES)

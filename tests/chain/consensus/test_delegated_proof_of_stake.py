@@ -424,3 +424,29 @@ def test_a_series_of_partitions_breaks_eos_finality_with_one_liar_of_four() -> N
         simulation.submit(Partition((group,)))
     run(simulation, 4)
     assert find_final_conflict(simulation.world, simulation.now_us, [0, 2]) is not None
+
+
+def test_a_series_of_partitions_breaks_eos_finality_although_every_producer_is_honest() -> None:
+    """Only one producer sees a block become irreversible. The rest of its quorum then joins a longer branch."""
+    quorum = (0, 1, 2, 3, 4)
+    pair = (5, 6)
+    settings = ("network.nodes=7", "network.topology=complete", "consensus.interval=1s", "traffic.rate_per_s=0")
+    simulation = start("classroom", *settings)
+    simulation.submit(Partition((quorum, pair)))
+    run(simulation, 0.5)
+    while not (ahead := run(simulation.copy(), 1).world).get_finalized().height:
+        run(simulation, 1)
+    witness = ahead.get_canonical().origin
+
+    simulation.submit(Partition((*((node,) for node in quorum), pair)))
+    world = run(simulation, 120).world
+    assert [node for node in range(7) if world.view(node).get_finalized().height] == [witness]
+    simulation.submit(Partition(((witness,),)))
+    run(simulation, 60)
+    assert find_final_conflict(world, world.now_us, range(7)) is not None
+
+    irreversible = world.view(witness).get_finalized()
+    simulation.submit(Heal())
+    run(simulation, 20)
+    assert world.view(witness).get_finalized().get_ancestor(irreversible.height) is not irreversible
+    assert compute_report(simulation)["verdict"]["conflicting_final_blocks"] > 0
