@@ -41,6 +41,7 @@ from app.cli.traces import print_trace, printing_trace, read_request, trace_opti
 from app.run.destroying import Request, write_save
 from app.run.faults.syntax import add_faults, write_fault
 from app.run.faults.verdict_words import describe_failures, describe_notes, format_seconds, name_liveness, name_safety
+from app.run.protocols.finality import CORRECTIONS
 from app.run.saves.starting import name_chain
 from app.run.sharing import is_line
 from app.run.snapshots.checkpoints import Checkpoints
@@ -143,6 +144,7 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
     reorgs = report["reorgs"]
     transactions = report["transactions"]
     finality = report["finality"]
+    kind, _ = CORRECTIONS.get((report["consensus"], finality["kind"]), (finality["kind"], ""))
     propagation = report["propagation"]
     print_table(
         [
@@ -160,7 +162,7 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
             ("transactions", ", ".join(f"{count} {state}" for state, count in transactions.items())),
             (
                 "finality",
-                f"{finality['kind']}, height {finality['height']}, lag {_show(finality['lag_seconds_mean'], 's')}",
+                f"{kind}, height {finality['height']}, lag {_show(finality['lag_seconds_mean'], 's')}",
             ),
             (
                 "not final",

@@ -131,7 +131,7 @@ PAYMENT_FACTS: Final = ("reversed", "confirmed", "undecided")
 QUESTIONS: Final = {"reversed": "the payment is reversed", "fork": "the chain forks"}
 _RESERVATIONS: Final = {
     "undecided": "The payment is still undecided in {}.",
-    "unhealed": "The network stays split in {}.",
+    "unhealed": "The network stays partitioned in {}.",
     "halted": "The chain or its finality halts in {}.",
 }
 

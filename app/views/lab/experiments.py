@@ -19,10 +19,11 @@ from app.run.faults.liveness import is_halted
 from app.run.faults.sides import list_sides
 from app.views.lab.captions import join_sentences, name_fault
 from app.views.lab.scoreboard import Score, describe_failed_runs, describe_noted_runs, has_failed, name_protocol
+from chain.consensus.base import Finality
 from chain.lab.fault_plan import begins_fault, ends_fault
 from chain.lab.futures import PAYMENT_FACTS
 from chain.simulation.commands import Command, CutLink, CutNode, DoubleSpend, Heal, HoldMessages
-from chain.simulation.facts import compute_reward_shares, get_online_heads
+from chain.simulation.facts import compute_reward_shares, find_final_conflict, get_online_heads
 from chain.simulation.world import World
 from chain.units import NEVER, SECOND, TimeUs
 
@@ -60,9 +61,11 @@ def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
             scope = (
                 f"The bars show {len(bars)} of {world.node_count} nodes." if 0 < len(bars) < world.node_count else ""
             )
-        halt = _describe_halt(world, attack.since_us, moment_us)
         caption = join_sentences(
-            halt, f"Measured in this run, where the attack began at {format_clock_seconds(attack.since_us)}.", scope
+            _describe_conflict(world, attack.since_us, moment_us),
+            _describe_halt(world, attack.since_us, moment_us),
+            f"Measured in this run, where the attack began at {format_clock_seconds(attack.since_us)}.",
+            scope,
         )
         return ExperimentResult(f"{attack.text}\n{caption}", bars, "payments per block" if attack.censors else "")
     return None
@@ -73,12 +76,30 @@ def _list_moments(since_us: int, until_us: int) -> list[TimeUs]:
     return [TimeUs(since_us + (until_us - since_us) * number // MAX_BARS) for number in range(1, MAX_BARS + 1)]
 
 
-def _describe_halt(world: World, since_us: int, until_us: int) -> str:
-    """Return whether the open run stood still in a period. However brief a halt is, it shows before its fault ends."""
+def _list_critical_moments(world: World, since_us: int, until_us: int) -> list[TimeUs]:
+    """Return the moments at which to look for harm in a period. However brief it is, it shows before its fault ends."""
     ends_us = {fault.until_us for fault in world.faults}
     ends_us |= {time_us for time_us, command in iter_commands(world, since_us, until_us) if ends_fault(command)}
     moments = _list_moments(since_us, until_us)
     moments += [TimeUs(end_us - 1) for end_us in sorted(ends_us) if since_us < end_us <= until_us]
+    return moments
+
+
+def _describe_conflict(world: World, since_us: int, until_us: int) -> str:
+    """Return whether honest nodes held conflicting blocks final in a period. Finality by depth allows that."""
+    if world.consensus.rules.finality in (Finality.NONE, Finality.DEPTH):
+        return ""
+    for moment_us in sorted(_list_critical_moments(world, since_us, until_us), reverse=True):
+        honest = sorted({*range(world.node_count)} - {*list_dishonest(world, moment_us)})
+        if conflict := find_final_conflict(world, moment_us, honest):
+            verb = "conflict" if moment_us == until_us else "conflicted"
+            return f"Final blocks {verb} from height {conflict.height}."
+    return ""
+
+
+def _describe_halt(world: World, since_us: int, until_us: int) -> str:
+    """Return whether the open run stood still in a period."""
+    moments = _list_critical_moments(world, since_us, until_us)
     if any(is_halted(world, moment_us) for moment_us in moments):
         return "The chain halted."
     strongest_sides = (side for moment_us in moments for side in list_sides(world, moment_us)[:1])
@@ -177,11 +198,16 @@ def _find_end_us(world: World, fault: Command, since_us: TimeUs) -> int:
     return end_us
 
 
+_FACT_LABELS: Final = {"split": "diverged"}
+"""Elsewhere a split is a partition. This fact is about the nodes' chains, which a partition may leave in agreement."""
+
+
 def summarize_futures(summary: dict[str, Any], text: str) -> ExperimentResult:
     """Return the result of simulated futures, with the frequency of each event. The text covers a partition."""
     asked = next(iter(summary["facts"]))
     hidden = ("unhealed",) if asked in PAYMENT_FACTS else ("unhealed", *PAYMENT_FACTS)
-    bars = tuple(Bar(name, (count,), str(count)) for name, count in summary["facts"].items() if name not in hidden)
+    counts = {_FACT_LABELS.get(name, name): count for name, count in summary["facts"].items() if name not in hidden}
+    bars = tuple(Bar(label, (count,), str(count)) for label, count in counts.items())
     return ExperimentResult(text, bars)
 
 

@@ -20,6 +20,7 @@ from app.run.faults.verdict_words import (
     name_liveness,
     name_safety,
 )
+from app.run.protocols.finality import CORRECTIONS
 from app.run.protocols.presentation import find_presentation
 
 Score = dict[str, Any]
@@ -92,6 +93,8 @@ class Measure(Struct, frozen=True, forbid_unknown_fields=True):
             "liveness": name_liveness(score),
             "longest_gap": format_seconds(score["longest_gap_seconds"]),
         }
+        if corrected := CORRECTIONS.get((score.get("protocol", ""), score.get("finality", ""))):
+            more["final_means"], more["finality_meaning"] = corrected
         cell = _Words().vformat(text or self.text, (), score | more)
         return f"! {cell}" if self.is_average_time and has_failed(score) else cell
 

@@ -88,6 +88,13 @@ def test_lab_compares_protocols(chainroom: Chainroom) -> None:
     assert "at least 1/3 of the stake" in table
 
 
+def test_finality_under_eos_rules_is_called_instant_only_in_json(chainroom: Chainroom) -> None:
+    arguments = ("lab", "compare", "classroom", "--consensus", "delegated-proof-of-stake,raft", "--until", "10s")
+    assert [score["finality"] for score in json.loads(chainroom(*arguments, "--json").stdout)] == ["instant"] * 2
+    assert "final means two rounds instant" in " ".join(chainroom(*arguments).stdout.split())
+    assert "two rounds, height 0" in chainroom("run", "eos", "--until", "2s").stdout
+
+
 def test_lab_names_the_protocol_that_cannot_be_run(chainroom: Chainroom) -> None:
     result = chainroom("lab", "compare", "classroom", "--consensus", "raft,proof-of-luck")
     assert result.exit_code == 1

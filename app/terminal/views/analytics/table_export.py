@@ -34,7 +34,8 @@ def ask_to_save_table(app: Program, readings: Readings) -> None:
             raise InvalidInput("file", path, "the path of a file that doesn't exist yet", sentence=sentence)
         start_worker(app, partial(_save, app, BlockTable(run, readings.weights), path), group="table")
 
-    lead = f"The table has a row for every block of the chain up to {format_clock_seconds(run.now_us)}."
+    until = format_clock_seconds(run.now_us)
+    lead = f"The table has a row for every block of the chain up to {until}. A halt adds no blocks, so it has no rows."
     app.push_screen(build_path_dialog(FILE_NAME, start, lead))
 
 

@@ -45,14 +45,17 @@ def build_choices(app: Program) -> list[Choice]:
     here = list[Choice]()
     elsewhere = [Choice("", "in another run")]
     for attack in list_attacks():
-        choice = Choice(attack.name, attack.title, describe_scenario(attack.scenario), detail=attack.summary)
+        choice = Choice(
+            attack.name, attack.title, describe_scenario(attack.scenario), more=attack.name, detail=attack.summary
+        )
         if attack.refuse(simulation):
             elsewhere.append(choice._replace(key=f"scenario/{attack.scenario}"))
             continue
         here.append(choice)
         if attack.build(simulation.world, True) != attack.build(simulation.world, False):
             defence = attack.describe_defence(simulation.world) or "a weaker attacker"
-            here.append(Choice(f"{attack.name}+", f"{attack.title}, defended", DEFENDED, detail=to_sentence(defence)))
+            title = f"{attack.title}, defended"
+            here.append(Choice(f"{attack.name}+", title, DEFENDED, more=attack.name, detail=to_sentence(defence)))
         if attack is double_spend.ATTACK:
             here.append(OWN_RACE)
     return here + elsewhere

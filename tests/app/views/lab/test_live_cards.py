@@ -58,3 +58,23 @@ def test_colluders_stay_marked_in_the_result_of_an_attack_that_has_ended():
     run.submit(parse_fault("collude n00 n01 for 30s"))
     run.run_until(40 * SECOND)
     assert [bar.note for bar in measure_attack(run.world, run.now_us).bars].count("attacker") == 2
+
+
+@pytest.mark.parametrize(
+    ("protocol", "fault", "sentence"),
+    [
+        ("tendermint", "collude n00 n01 n02 n03", "Final blocks conflict from height"),
+        ("tendermint", "collude n00 n01 n02 n03 for 60s", "Final blocks conflict from height"),
+        ("delegated-proof-of-stake", "collude n00 n01 n02 n03 for 60s", "Final blocks conflicted from height"),
+        ("tendermint", "collude n00 n01", "The chain halted."),
+    ],
+)
+def test_the_attack_card_mentions_conflicting_final_blocks_if_there_are_any(protocol, fault, sentence):
+    settings = ["network.nodes=7", f"consensus.protocol={protocol}", "consensus.interval=1s", "traffic.rate_per_s=0"]
+    run = build(apply_settings(read_shipped_scenario("sandbox"), settings), 1)
+    run.run_until(SECOND)
+    run.submit(parse_fault(fault))
+    run.run_until(100 * SECOND)
+    _, notes = measure_attack(run.world, run.now_us).text.splitlines()  # the headline may take the first line
+    assert notes.startswith(sentence)
+    assert "Final blocks" not in measure_attack(run.world, SECOND).text

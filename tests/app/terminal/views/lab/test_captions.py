@@ -76,7 +76,7 @@ async def test_futures_call_a_payment_in_a_lasting_partition_undecided(start_sti
         await pilot.press("end", "H")
         await app.wait_until(lambda: isinstance(app.screen, TextDialog) and "0  the payment is not" in app.get_text())
         text = app.session.results[FUTURES].text
-        assert "undecided in all of them. The network stays split" in text
+        assert "undecided in all of them. The network stays partitioned" in text
         assert " CR from " in text
         assert ("halts in all of them" in text) == (protocol == "tendermint")
 

@@ -109,3 +109,9 @@ async def test_censorship_is_charted_by_the_payments_in_blocks(start_still: Star
         await pilot.press("f", *"end the attack", "enter")
         app.play(30)
         assert measure_attack(app.world, app.session.now_us) == result
+
+
+async def test_an_attack_is_found_by_the_name_that_the_manual_uses(start_still: Start) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        await pilot.press("6", "enter", *"collusion")
+        await app.wait_until(lambda: "Finalise two histories" in app.get_text() and "Race a" not in app.get_text())
