@@ -52,6 +52,8 @@ class Session(Playback):
     """The ids of the payments that were scheduled in this future (app/views/wallet/scheduled_payments.py)."""
     results: dict[str, ExperimentResult] = field(default_factory=dict)
     """Latest results of the Lab's experiments that are not recorded in the run, by title."""
+    progress: dict[str, str] = field(default_factory=dict)
+    """How far the running experiment has come, by title. It isn't saved: an experiment ends with the program."""
     class_name: str = ""
     """What the teacher calls the class that the tag refers to."""
     is_served: bool = False

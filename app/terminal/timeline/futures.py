@@ -4,6 +4,7 @@ import asyncio
 import json
 from collections import Counter
 from collections.abc import Generator, Iterable, Iterator
+from contextlib import contextmanager
 from itertools import product
 from typing import Any, Final, TypeVar
 
@@ -28,7 +29,7 @@ from app.views.lab.captions import (
     join_sentences,
 )
 from app.views.lab.cluster import WorkInterrupted
-from app.views.lab.experiments import FUTURES, SIZE_KEY, SIZES, SPIES, summarize_futures, summarize_sizes
+from app.views.lab.experiments import FUTURES, SIZE_KEY, SIZES, SPIES, STOPPED, summarize_futures, summarize_sizes
 from app.views.lab.workers import work_on
 from chain.errors import InvalidScenario
 from chain.lab.deanonymization import NODES, measure_who_paid
@@ -91,13 +92,13 @@ async def sample_futures(app: WalletProgram) -> None:
     setup = f"Simulated: this run, continued from {format_clock_seconds(at_us)} to {format_clock_seconds(until_us)}."
     left_out = describe_left_out(session.simulation.world, later)
     found = []
-    session.results[FUTURES] = ExperimentResult(f"Simulating {COUNT} futures: 0 finished.")
-    app.show()
-    while (facts := await _wait_for_next(results, session, FUTURES)) is not None:
-        found.append(facts)
-        session.results[FUTURES] = ExperimentResult(f"Simulated {len(found)} of {COUNT} futures.")
-    build_start = await run_beside(open_run, document, at_us)
-    start = await run_beside(build_start)
+    with _report_progress(session, FUTURES, f"Simulating {COUNT} futures: 0 finished."):
+        app.show()
+        while (facts := await _take_next(results)) is not None:
+            found.append(facts)
+            session.progress[FUTURES] = f"Simulated {len(found)} of {COUNT} futures."
+        build_start = await run_beside(open_run, document, at_us)
+        start = await run_beside(build_start)
     summary = summarize(start, found, until_us)
     answer = join_sentences(describe_answer(summary), describe_followed(start, get_holders(app, start.world)))
     text = join_sentences(answer, setup, left_out)
@@ -123,17 +124,18 @@ async def _take_next(results: Iterator[R]) -> R | None:
         raise
 
 
-async def _wait_for_next(results: Iterator[R], session: Session, experiment: str) -> R | None:
-    """Return the next result; None after the last. An interruption replaces the progress that the Lab shows."""
+@contextmanager
+def _report_progress(session: Session, experiment: str, text: str) -> Iterator[None]:
+    """Let the Lab show an experiment's progress. Meanwhile, its result is what will be true if it never ends."""
+    session.results[experiment] = STOPPED
+    session.progress[experiment] = text
     try:
-        return await _take_next(results)
+        yield
     except WorkInterrupted as error:
         session.results[experiment] = ExperimentResult(f"{error} Start the experiment again.")
         raise
-    except asyncio.CancelledError:
-        if not session.results[experiment].bars:
-            session.results[experiment] = ExperimentResult("The experiment was stopped before it produced a result.")
-        raise
+    finally:
+        session.progress.pop(experiment, None)
 
 
 async def _sample_payment(
@@ -189,14 +191,15 @@ async def enlarge_blocks(app: Program) -> None:
     ]
     results = work_on(trials, compute_result)
     rows = []
-    session.results[SIZES] = ExperimentResult(f"Simulating {plural(len(trials), 'network')}: 0 finished.")
-    app.show()
-    while (result := await _wait_for_next(results, session, SIZES)) is not None:
-        rows.append(result.row)
-        notes += [f"{refusal.rstrip('.')}." for refusal in result.refusals]
-        progress = f"Runs finished so far: {len(rows)} of {len(trials)}." if len(rows) < len(trials) else ""
-        session.results[SIZES] = summarize_sizes(rows, network, join_sentences(progress, *notes))
+    with _report_progress(session, SIZES, f"Simulating {plural(len(trials), 'network')}: 0 finished."):
         app.show()
+        while (result := await _take_next(results)) is not None:
+            rows.append(result.row)
+            notes += [f"{refusal.rstrip('.')}." for refusal in result.refusals]
+            share = f"This covers {len(rows)} of {len(trials)} runs." if len(rows) < len(trials) else ""
+            session.results[SIZES] = summarize_sizes(rows, network, join_sentences(share, *notes))
+            session.progress.pop(SIZES, None)  # the chart shows it from now on
+            app.show()
 
 
 PAYMENTS: Final = 1_000  # per bar

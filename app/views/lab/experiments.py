@@ -1,5 +1,6 @@
 """The Lab's experiments with the open run, and their latest results."""
 
+import re
 from collections import Counter
 from collections.abc import Callable, Sequence
 from itertools import islice
@@ -17,6 +18,7 @@ from app.run.faults.byzantine import list_dishonest
 from app.run.faults.healing import find_cure
 from app.run.faults.liveness import is_halted
 from app.run.faults.sides import list_sides
+from app.run.session import Session
 from app.views.lab.captions import join_sentences, name_fault
 from app.views.lab.scoreboard import Score, describe_failed_runs, describe_noted_runs, has_failed, name_protocol
 from chain.consensus.base import Finality
@@ -200,6 +202,17 @@ def _find_end_us(world: World, fault: Command, since_us: TimeUs) -> int:
 
 _FACT_LABELS: Final = {"split": "diverged"}
 """Elsewhere a split is a partition. This fact is about the nodes' chains, which a partition may leave in agreement."""
+STOPPED: Final = ExperimentResult("The experiment was stopped before it produced a result.")
+_SAVED_PROGRESS: Final = re.compile(r"Simulating .*|Simulated \d+ of \d+ futures\.")
+"""What releases up to 0.10.0 saved as the result of an experiment that was still running."""
+
+
+def find_result(session: Session, title: str) -> ExperimentResult | None:
+    """Return an experiment's progress while it runs, and otherwise its latest result."""
+    if title in session.progress:
+        return ExperimentResult(session.progress[title])
+    kept = session.results.get(title)
+    return STOPPED if kept and not kept.bars and _SAVED_PROGRESS.fullmatch(kept.text) else kept
 
 
 def summarize_futures(summary: dict[str, Any], text: str) -> ExperimentResult:

@@ -44,7 +44,7 @@ from app.terminal.widgets.virtual_table import VirtualTable
 from app.terminal.widgets.workers import start_worker
 from app.views.lab import scoreboard as present
 from app.views.lab.captions import describe_comparison
-from app.views.lab.experiments import COMPARE, EXPERIMENTS, Experiment, summarize_scores
+from app.views.lab.experiments import COMPARE, EXPERIMENTS, Experiment, find_result, summarize_scores
 from chain.errors import ChainroomError, InvalidInput, InvalidScenario, describe_error
 from chain.lab.compare import Comparison
 from chain.lab.fault_plan import FaultStep, get_healed_number, plan_faults
@@ -419,7 +419,7 @@ class ExperimentMenu(Vertical):
                 n for n, experiment in enumerate(EXPERIMENTS) if experiment.title in started
             )
         chosen = self.chosen
-        kept = session.results.get(self.chosen.title)
+        kept = find_result(session, chosen.title)
         if not self._pace.is_due(session, chosen, kept):
             return
         result = kept or chosen.measure(session.simulation.world, session.cursor_us)

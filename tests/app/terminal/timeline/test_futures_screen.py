@@ -50,7 +50,7 @@ async def test_a_result_does_not_steal_keyboard_input(start_still: Start, monkey
     monkeypatch.setattr(futures, "COUNT", 2)
     async with start_still((80, 24), seconds=100) as (app, pilot):
         await pilot.press("6", "H")
-        await app.wait_until(lambda: ": 0 finished" in str(app.run_shown.results))
+        await app.wait_until(lambda: ": 0 finished" in str(app.run_shown.progress))
         await pilot.press("question_mark")
         assert "Each future continues from the same past" in app.get_text()
         await pilot.press("escape", *in_menu("Glossary"), *"rai")

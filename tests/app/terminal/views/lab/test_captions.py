@@ -4,12 +4,14 @@ import threading
 
 import pytest
 
+from app.base.models import ExperimentResult
 from app.run.faults.syntax import parse_fault
+from app.run.saves.last_run import build_document, continue_document
 from app.run.saves.starting import read_shipped_scenario
 from app.terminal.shell.dialogs import TextDialog
 from app.terminal.shell.experiments import is_experimenting
 from app.terminal.timeline import futures
-from app.views.lab.experiments import COMPARE, FUTURES, SIZES, measure_fault
+from app.views.lab.experiments import COMPARE, FUTURES, SIZES, find_result, measure_fault
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
 from chain.units import SECOND
@@ -95,12 +97,22 @@ async def test_stopping_futures_ends_their_workers(start_still, monkeypatch):
     monkeypatch.setattr(futures, "work_on", work_late)
     async with start_still(run=build_run()) as (app, pilot):
         await pilot.press("6", "H")
-        await app.wait_until(lambda: FUTURES in app.session.results)
+        await app.wait_until(lambda: "futures: 0 finished" in app.get_text())
+        restarted = continue_document(build_document(app.session), lambda _: None, 10**9)
+        assert "was stopped" in find_result(restarted, FUTURES).text
         await pilot.press("x")
         await app.wait_until(lambda: not is_experimenting(app))
         may_go_on.set()
         await app.wait_until(is_closed.is_set)
         assert "was stopped" in app.session.results[FUTURES].text
+
+
+@pytest.mark.parametrize("saved", ["Simulating 100 futures: 0 finished.", "Simulated 7 of 100 futures."])
+async def test_progress_that_an_earlier_release_saved_is_shown_as_stopped(start_still, saved):
+    async with start_still(run=build_run()) as (app, pilot):
+        app.session.results[FUTURES] = ExperimentResult(saved)
+        await pilot.press("6")
+        await app.wait_until(lambda: "was stopped" in app.get_text())
 
 
 @pytest.mark.parametrize(
