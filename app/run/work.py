@@ -78,6 +78,15 @@ def contains(document: SaveDocument, other: SaveDocument, dropped: Collection[st
     return list_parts(other) <= list_parts(document).union(dropped)
 
 
+def is_saved_in(run: SaveDocument, save: SaveDocument) -> bool:
+    """Return whether a named save has all the work of a run that it can hold, which is all but the Lab's results.
+
+    This is only for describing a save. Whether the run may go is a question for ``contains``.
+    """
+    highlights = tuple(highlight for highlight in run.get("highlights", ()) if highlight["kind"] != RESULT)
+    return contains(save, run | {"highlights": highlights})
+
+
 def has_commands(document: SaveDocument, other: SaveDocument) -> bool:
     """Return whether a run has all commands of another one, and the same events for as long as both have run."""
     try:

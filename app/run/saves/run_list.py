@@ -29,7 +29,7 @@ from app.run.saves.starting import (
 )
 from app.run.session import Session
 from app.run.tag import SaveLink, holds_lesson, is_lesson
-from app.run.work import contains
+from app.run.work import is_saved_in
 from chain.scenario import find_kind
 
 OPEN: Final = "open"
@@ -235,7 +235,7 @@ def _describe_continuation(run: Run, save: SaveEntry) -> str:
     end = name_time(run.document["end_us"])
     if end != name_time(int(save.summary["end_us"])):
         return f"continued to {end}"
-    return "" if save.document is not None and contains(save.document, run.document) else "changed since"
+    return "" if save.document is not None and is_saved_in(run.document, save.document) else "changed since"
 
 
 def _describe_run(run: Run, *, has_parent: bool) -> list[str]:

@@ -6,6 +6,7 @@ from contextlib import suppress
 import pytest
 from msgspec.structs import replace
 
+from app.base.models import ExperimentResult
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
 from app.run.address_holders import Holders
@@ -20,6 +21,7 @@ from app.run.saves.tidying import delete_runs, rename_run, rename_save
 from app.run.saves.transfer import export_save, import_save
 from app.run.saves.tree_drawing import draw_lines
 from app.run.tag import put_tag
+from app.run.work import contains
 from app.tab.merge import import_archive
 from chain.errors import InvalidTransaction
 from chain.ledger.actions import Transfer
@@ -486,3 +488,17 @@ async def test_the_path_of_a_scenario_starts_it_or_shows_its_mistake(saves, tmp_
         await player.see("chainroom  week3")
         assert player.app.world.node_count == 5
         assert player.session.simulation.scenario.ledger.chain_id == 1
+
+
+def test_lab_results_do_not_mark_a_fresh_save_as_changed_but_remain_work(saves):
+    session = work(build_session("quiet", 1, None))
+    session.results["A hundred futures"] = ExperimentResult("3 of 100 futures fork.")
+    save_session(saves, session, "fresh")
+
+    def describe():
+        return next(line.note for line in RunList(saves, session).choices if line.title == "fresh")
+
+    assert "changed since" not in describe()
+    assert not contains(saves.read("fresh"), build_document(session))
+    session.submit(RequestCoins(0, bytes(20), 5))
+    assert "changed since" in describe()
