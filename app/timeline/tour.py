@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import join_names, name_node, plural
 from app.run import reasons
-from app.run.blocks.heads import get_canonical, get_node_head
+from app.run.blocks.heads import get_canonical, get_node_head, name_block
 from app.run.blocks.index import get_index
 from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.run.payments.transaction_words import describe_reason
@@ -19,6 +19,7 @@ from app.run.protocols.presentation import rank_protocols
 from app.run.saves.starting import DEFAULT_SCENARIO
 from app.run.session import Session
 from app.views.wallet.balances import compute_account
+from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.commands import Partition, RequestCoins
@@ -214,11 +215,11 @@ class _Reader:
             return self._offer_race("The network healed too early for your payment to be undone.", view.id)
         if view.block is paid_in:
             return Scene(Step.AWAIT_REORG, "The links are restored. Now one chain has to give way.", payment=view.id)
-        undone = f"Block #{paid_in.height}′ went stale, which undid your payment."
+        undone = f"{self._name(paid_in).capitalize()} went stale, which undid your payment."
         if view.is_waiting:
             # Another node may have mined it again already, which the page above shows.
             return Scene(Step.UNDONE, f"{undone} It is back in your node's mempool.", "See what happens next", view.id)
-        end = "No other block has included it." if view.block is None else f"It is now in block #{view.height}."
+        end = "No other block has included it." if view.block is None else f"It is now in {self._name(view.block)}."
         return self._offer_race(f"{undone} {end}", view.id)
 
     def _await_lead(self, view: TransactionView) -> Scene:
@@ -233,11 +234,14 @@ class _Reader:
             )
         own = get_node_head(self.world, self.node, self.at_us)
         lead = get_canonical(self.world, self.at_us).height - own.height
-        paid = f"On your side, the payment is in block #{view.height}."
+        paid = f"On your side, the payment is in {self._name(view.block)}."
         if lead < SAFE_LEAD or self.at_us < view.block.published_us + PAID_US:
             return Scene(Step.AWAIT_LEAD, f"{paid} But the other side is mining too.", payment=view.id)
         text = f"{paid} But the other side's chain is {plural(lead, 'block')} longer."
         return Scene(Step.HEAL, text, "Heal the network", view.id)
+
+    def _name(self, block: BlockRecord) -> str:
+        return f"block {name_block(self.world, block, self.at_us)}"
 
     def _offer_race(self, text: str, payment: Hash | None) -> Scene:
         rival = "Tendermint" if choose_rival(self.world) == VOTING else "proof of work"

@@ -177,7 +177,8 @@ class Captioner:
         return Caption(title.capitalize(), "final", news, self.promise.keeps, (Gauge("took", took), self._read_fee()))
 
     def _describe_failure(self) -> Caption:
-        news = f"It is in block #{self.view.height}. {describe_why(self.view)}"
+        assert self.view.block is not None
+        news = f"It is in block {name_block(self.world, self.view.block, self.at_us)}. {describe_why(self.view)}"
         undone = "The failed call's changes were reverted" if self.view.has_failed else "No tokens were transferred"
         lesson = f"{undone}, but the gas was still used."
         return Caption("Failed", "bad", news, lesson, (self._read_fee(),))

@@ -64,8 +64,9 @@ def test_the_second_payment_is_undone_and_the_words_say_what_follows(seed):
     tourist.pay_first()
     tourist.cut()
     payment = tourist.pay()
-    tourist.wait_for(Step.HEAL)
+    scene = tourist.wait_for(Step.HEAL)
     paid_in = TransactionViews(tourist.world, tourist.session.now_us, 0).find(payment).block
+    assert f"the payment is in block #{paid_in.height}′." in scene.text
     heal(tourist.session)
     assert f"Block #{paid_in.height}′ went stale" in tourist.wait_for(Step.UNDONE, Step.RACE).text
     while tourist.scene.step is not Step.RACE:
