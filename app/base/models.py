@@ -186,6 +186,10 @@ class Column(NamedTuple):
     justify: Literal["left", "right", "center"] = "left"
     is_flexible: bool = False
     """Whether it shares the remaining width."""
+    is_cost: bool = False
+    """Whether a number that doesn't fit is rounded up, rather than down."""
+    is_spare: bool = False
+    """Whether it gives way when a column to its right would otherwise be dropped."""
 
 
 class Cell(NamedTuple):

@@ -8,7 +8,7 @@ from typing import Final
 
 from rich.cells import cell_len
 
-from app.base.text import cut
+from app.base.text import truncate
 
 _SEPARATORS: Final = " _-"
 _WORD: Final = re.compile(f"[{_SEPARATORS}]*[^{_SEPARATORS}]+")
@@ -76,4 +76,4 @@ def _cut_middle(text: str, width: int) -> str:
     end = text
     while end and cell_len(end) > width // 3:
         end = end[1:]
-    return cut(text, width - cell_len(end)) + end
+    return truncate(text, width - cell_len(end)) + end

@@ -1,4 +1,4 @@
-"""Make untrusted text (names, memos, errors) safe for the terminal.
+"""Make untrusted text (names, memos, errors) safe for the terminal, and make text fit its place.
 
 ``clean`` removes everything that could move the cursor, reorder or hide other text, or break the grid: control, format
 (bidirectional, zero width), private and unassigned characters, and more than two combining marks in a row. Brackets
@@ -9,18 +9,22 @@ Source: Unicode general categories (UAX #44), bidirectional controls (UAX #9), "
 import re
 import textwrap
 import unicodedata
+from functools import lru_cache
 from typing import Any, Final, Literal
 
 from rich.cells import cell_len, set_cell_size
+
+from app.base.quantities import AMOUNT, QUANTITY, SPACE_IN_NUMBER
 
 Justify = Literal["left", "right", "center"]
 
 _DROPPED: Final = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 _SPACES: Final = frozenset("\t\n\r\x0b\x0c\x85\u2028\u2029\xa0\u202f")
 _INVISIBLE: Final = frozenset("\u115f\u1160\u3164\uffa0\u034f") | frozenset(chr(c) for c in range(0xFE00, 0xFE10))
-SPACE_IN_NUMBER: Final = r"(?<=\d) (?=\d{3}(?!\d)|CR\b|%)"
-"""A space at which no line breaks: those in ``7 777.03 CR`` and ``22 %``."""
-_NUMBER: Final = re.compile(r"\d+(?:[ ./]\d+)*")
+_PHRASE: Final = re.compile(rf"(?<!\S)\S+(?:{SPACE_IN_NUMBER}\S+)+")
+"""Words that belong on one line."""
+_LEAST_WORDS_CELLS: Final = 12
+"""Room that the words before an amount need in order to say anything."""
 _GLUE: Final = "\u2007"
 """A figure space, which ``textwrap`` takes for part of a word."""
 _MARKS_IN_A_ROW: Final = 2
@@ -30,10 +34,22 @@ _KEY: Final = re.compile(r"(?:[Pp]ress |then |and |or |, |\()([A-Za-z0-9>?]|ctrl
 
 
 def clean(text: str, limit: int = 200) -> str:
-    """Return ``text`` without unsafe characters, on one line, truncated to ``limit`` cells with an ellipsis."""
+    """Return ``text`` without unsafe characters, on one line, truncated to ``limit`` cells with an ellipsis.
+
+    The limit is one for data. To fit a place on the screen, use ``clip``.
+    """
+    return truncate(_make_safe(text, limit), limit)
+
+
+def clip(text: str, width: int) -> str:
+    """Return ``text`` without unsafe characters, and ``cut`` to ``width`` cells."""
+    return cut(_make_safe(text, width), width)
+
+
+def _make_safe(text: str, limit: int) -> str:
     text = text[: 8 * limit + 64]  # bounds the cost of a hostile text of several megabytes
     if text.isascii() and text.isprintable():
-        return cut(text, limit)
+        return text
     kept: list[str] = []
     marks = 0
     for original in text:
@@ -45,7 +61,7 @@ def clean(text: str, limit: int = 200) -> str:
         if marks and (marks > _MARKS_IN_A_ROW or not kept):
             continue
         kept.append(char)
-    return cut("".join(kept), limit)
+    return "".join(kept)
 
 
 def clean_lines(text: str) -> str:
@@ -53,21 +69,48 @@ def clean_lines(text: str) -> str:
     return "\n".join(clean(line, limit=2 * len(line)) for line in text.split("\n"))
 
 
-def cut(text: str, width: int) -> str:
-    """Truncate ``text`` to ``width`` cells with an ellipsis."""
+def truncate(text: str, width: int) -> str:
+    """Truncate a name or other data to ``width`` cells with an ellipsis, wherever that falls."""
     if cell_len(text) <= width:
         return text
     return set_cell_size(text, width - 1).rstrip() + "…" if width > 0 else ""
 
 
-def cut_sentence(text: str, width: int) -> str:
-    """Truncate like ``cut``, but leave out a number that would lose digits, since ``4…`` misrepresents 42."""
+def cut(text: str, width: int) -> str:
+    """Truncate like ``truncate``, but show a number whole and with its unit, or not at all: ``4…`` isn't 42."""
+    if cell_len(text) <= width:
+        return text
+    return set_cell_size(text, measure_kept(text[: 8 * width + 64], width)) + "…" if width > 0 else ""
+
+
+@lru_cache(maxsize=2048)  # every frame cuts the same texts again
+def measure_kept(text: str, width: int) -> int:
+    """Return how many cells ``cut`` keeps before the ellipsis. That never touches a number, which would look cut."""
+    kept = set_cell_size(text, width - 1)
+    end = len(kept.rstrip())
+    for quantity in QUANTITY.finditer(text):
+        if quantity.start() >= end:
+            break
+        ends_in_digit = quantity.end() == end and text[end - 1].isdigit()
+        if ends_in_digit and end < len(kept):
+            return cell_len(text[:end]) + 1
+        if ends_in_digit or end < quantity.end():
+            return cell_len(text[: quantity.start()])
+    return cell_len(text[:end])
+
+
+def abridge(text: str, width: int) -> str:
+    """Shorten like ``clip``, but keep the first amount at the cost of the words before it: ``You paid cr1q… 20 CR``."""
+    text = _make_safe(text, width)
+    if cell_len(text) <= width:
+        return text
     short = cut(text, width)
-    if short != text:
-        for number in _NUMBER.finditer(text):
-            if number.start() < len(short) - 1 < number.end():
-                return f"{text[: number.start()]}…"
-    return short
+    amount = AMOUNT.search(text)
+    if amount is None or amount.end() < len(short):
+        return short
+    tail = f" {amount[0]}…" if text[amount.end() :].strip(".") else f" {amount[0]}"
+    room = width - cell_len(tail)
+    return cut(text[: amount.start()].rstrip(), room) + tail if room >= _LEAST_WORDS_CELLS else short
 
 
 def fit(text: str, width: int, justify: Justify = "left") -> str:
@@ -79,8 +122,8 @@ def fit(text: str, width: int, justify: Justify = "left") -> str:
 
 
 def wrap(text: str, width: int, **options: Any) -> list[str]:
-    """Break ``text`` into lines, but no amount. The width may be what a tiny window leaves, which is less than one."""
-    glued = re.sub(SPACE_IN_NUMBER, _GLUE, text)
+    """Break ``text`` into lines, but no quantity that fits on one. In a tiny window, the width may be less than one."""
+    glued = _PHRASE.sub(lambda words: words[0].replace(" ", _GLUE) if len(words[0]) <= width else words[0], text)
     return [line.replace(_GLUE, " ") for line in textwrap.TextWrapper(max(1, width), **options).wrap(glued)]
 
 

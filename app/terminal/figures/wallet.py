@@ -7,7 +7,7 @@ from typing import Final
 from rich.cells import cell_len
 
 from app.base.formatting import format_count
-from app.base.text import cut_sentence, fit, wrap
+from app.base.text import cut, fit, wrap
 from app.figures.model import Part
 from app.figures.wallet import AMOUNT, AddressLine, Asset, Caution, Entry, Message, Review, Row, WalletFigure
 from app.terminal.figures.cheque import paint_cheque
@@ -208,7 +208,7 @@ def paint_row(sheet: Sheet, row: Row, location: tuple[int, int, int]) -> None:
     if row.what:
         pen = "good" if row.what.startswith("+") else "strong"
         x = sheet.put(x, y, row.what.rjust(amount_cells), "muted" if row.state in VOID else pen, row.id)
-    x = sheet.put(x + GAP, y, cut_sentence(note, end - x - GAP), NOTE_PENS.get(row.state, "muted"), row.id)
+    x = sheet.put(x + GAP, y, cut(note, end - x - GAP), NOTE_PENS.get(row.state, "muted"), row.id)
     if isinstance(row, Entry) and x + GAP + len(row.aside) <= end:
         sheet.put(end - len(row.aside), y, row.aside, "muted")
     if row.verb:

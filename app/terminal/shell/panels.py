@@ -20,7 +20,7 @@ from textual.widget import Widget
 from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.models import Explanation
-from app.base.text import clean
+from app.base.text import clip
 from app.run.session import Session
 from app.terminal.shell.accessibility import is_field
 from app.terminal.shell.clipboard import copy_text
@@ -63,7 +63,7 @@ class Panel(NamedTuple):
 
 def build_tabs(titles: Sequence[str], visible: Sequence[int], room: int, own: int) -> Content:
     """Return clickable tabs for the frame of panel ``own``. An ellipsis leads to those that don't fit."""
-    texts = [clean(title, 24) for title in titles]
+    texts = [clip(title, 24) for title in titles]
     first = 0
     end = max(visible) + 1
 
@@ -310,7 +310,7 @@ class Panels(Choosing):
         first = turning[lead] if len(visible) < len(there) else None
         for panel in panels:
             widget = panel.widget
-            title = Content(clean(panel.title, 60))
+            title = Content(clip(panel.title, 60))
             widget.display = panel in visible
             if panel is first:
                 box = (panel if beside else there[0]).widget.parent  # it is laid out already, unlike the panel

@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 
 from app.base.glyphs import FINAL, PAYMENT, RIVAL
 from app.base.models import ChainBlock, Load
-from app.base.text import clean, set_in
+from app.base.text import clip, set_in
 from app.terminal.widgets.canvas import Canvas
 
 
@@ -84,7 +84,7 @@ def draw_box(canvas: Canvas, x: int, y: int, box: Box, size: BoxSize, *, cursor_
     pen = "strong" if cursor_pen else box.pen
     inner = size.width - 2
     top = set_in(box.title, inner, across) if box.title else across * inner
-    bottom = set_in(clean(box.foot, inner), inner, across) if box.foot else across * inner
+    bottom = set_in(clip(box.foot, inner), inner, across) if box.foot else across * inner
     canvas.put(x, y, f"{top_left}{top}{top_right}", pen, box.entity)
     for row in range(y + 1, y + size.rows - 1):
         canvas.put(x, row, f"{down}{' ' * inner}{down}", pen, box.entity)

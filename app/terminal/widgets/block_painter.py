@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 from app.base.formatting import plural
 from app.base.glyphs import CUT, FINAL, PAYMENT, RIVAL
 from app.base.models import ChainBlock, ChainPicture, Followers, Intake, Load
-from app.base.text import clean
+from app.base.text import clip
 from app.terminal.widgets.block_box import DOT, LARGE, ROW, SIZES, SMALL, Box, BoxSize, build_box, couple, draw_box
 from app.terminal.widgets.block_layout import GAP, choose_heights
 from app.terminal.widgets.canvas import Canvas
@@ -265,7 +265,7 @@ class StripPainter:
         canvas.put(x - FEED_CELLS, middle, "◀", pen)
         waiting = f"{intake.mempool.transactions} waiting"
         title = waiting if size.rows == 1 else f"mempool {intake.node}"
-        box = Box(clean(title, MEMPOOL_CELLS - 2), "muted", intake.mempool, waiting, is_dashed=True)
+        box = Box(clip(title, MEMPOOL_CELLS - 2), "muted", intake.mempool, waiting, is_dashed=True)
         draw_box(canvas, x, y, box, size._replace(width=MEMPOOL_CELLS))
 
     def _draw_followers(self, chain: Followers) -> bool:
@@ -284,7 +284,7 @@ class StripPainter:
         end = line.index("◀") if "◀" in line else len(line)
         x = len(line[:end].rstrip()) + 1
         if not is_optional or x + len(text) < end:
-            self._canvas.put(x, y, clean(text, end - x), pen)
+            self._canvas.put(x, y, clip(text, end - x), pen)
 
     def _draw_foot(self, unseen: list[Followers], hidden_lanes: int) -> None:
         """Say what is out of sight, or else what the marks mean."""
@@ -299,7 +299,7 @@ class StripPainter:
             chain = unseen[0]
             name = f"{chain.height}{chain.letter}{RIVAL}"
             text = f"◂ {name} is followed by {plural(len(chain.nodes), 'node')}: {' '.join(chain.nodes)}"
-            canvas.put(1, y, clean(text, canvas.width - 1), "pending")
+            canvas.put(1, y, clip(text, canvas.width - 1), "pending")
         elif hidden_lanes:
             canvas.put(1, y, f"▼ {plural(hidden_lanes, 'more branch', 'more branches')}", "pending")
         else:

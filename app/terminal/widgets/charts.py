@@ -13,7 +13,7 @@ from textual.reactive import reactive
 
 from app.base.glyphs import HEADS, RISING, format_short
 from app.base.models import Bar, ComparedBar, Series
-from app.base.text import clean, cut, fit
+from app.base.text import clean, clip, cut, fit
 from app.base.ticks import get_ticks
 from app.terminal.widgets.braille import BrailleCanvas
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
@@ -118,10 +118,10 @@ class LineChart(CanvasWidget):
             )
 
     def _draw_legend(self, canvas: Canvas) -> None:
-        label = clean(self.y_label, 30)
+        label = clip(self.y_label, 30)
         canvas.put(0, 0, label, "muted")
         x = max(_LABEL_CELLS + 1, cell_len(label)) + 1
-        names = {number: clean(line.label, 24) for number, line in enumerate(self.series) if line.label}
+        names = {number: clip(line.label, 24) for number, line in enumerate(self.series) if line.label}
         heads = []
         for number in range(len(self.series)):
             marker = HEADS[number] if number < len(self.markers) else "━"
@@ -145,7 +145,7 @@ class LineChart(CanvasWidget):
             y = top + height - 1 - round((tick - low) / (high - low) * (4 * height - 1)) // 4
             canvas.put(0, y, format_short(tick).rjust(_LABEL_CELLS - 1), "muted")
             canvas.put(left - 1, y, "┤", "border")
-        end = canvas.put(0, top + height + 1, clean(self.x_label, left + 4), "muted") if self.x_label else 0
+        end = canvas.put(0, top + height + 1, clip(self.x_label, left + 4), "muted") if self.x_label else 0
         for tick in get_ticks(low_x, high_x, max(2, width // 14)):
             x = left + round((tick - low_x) / (high_x - low_x) * (2 * width - 1)) // 2
             text = format_short(tick)
@@ -205,11 +205,11 @@ class Histogram(BarsWidget):
             canvas.put(0, y, format_short(tick).rjust(_LABEL_CELLS - 1), "muted")
             canvas.put(left - 1, y, "┤", "border")
         canvas.put(left - 1, height, "└" + "─" * (canvas.width - left), "border")
-        canvas.put(0, height + 1, clean(self.unit, _LABEL_CELLS), "muted")
+        canvas.put(0, height + 1, clip(self.unit, _LABEL_CELLS), "muted")
         meanings = {}
         for reference in compared:
             y = height - 1 - min(height - 1, int(reference.reference / top * height))
-            meanings[y] = f" {clean(reference.meaning, canvas.width - left - 1)}"
+            meanings[y] = f" {clip(reference.meaning, canvas.width - left - 1)}"
             canvas.put(left, y, "┄" * (canvas.width - left), "warning")
             # In a low chart, a row spans so much that its tick could be far from the line's value.
             canvas.put(0, y, format_short(round(reference.reference)).rjust(_LABEL_CELLS - 1), "warning")
@@ -220,7 +220,7 @@ class Histogram(BarsWidget):
             x = left + number * slot
             self._draw_bar(canvas, bar, x, wide=wide, height=height, top=top)
             if x >= free:  # in a tight chart, some labels are left out instead of cutting them all
-                label = clean(bar.label, 2 * slot) if is_tight else fit(clean(bar.label), wide, "center")
+                label = clip(bar.label, 2 * slot) if is_tight else fit(clean(bar.label), wide, "center")
                 free = canvas.put(x, height + 1, label, "muted") + 1
         for y, meaning in meanings.items():  # after the bars, which would hide it
             canvas.put(canvas.width - cell_len(meaning), y, meaning, "warning")
@@ -239,4 +239,4 @@ class Histogram(BarsWidget):
                 canvas.put(x, height - 1 - row, RISING[min(8, eighths - 8 * row) if is_top else 8] * wide, pen)
                 row += 1
         if bar.note:
-            canvas.put(x, height - 1 - row, fit(clean(bar.note, wide), wide, "center"), "strong")
+            canvas.put(x, height - 1 - row, fit(clip(bar.note, wide), wide, "center"), "strong")

@@ -10,7 +10,7 @@ from textual.containers import VerticalScroll
 from textual.widgets import Static
 
 from app.base.models import Explanation
-from app.base.text import clean
+from app.base.text import clean, clip
 from app.terminal.widgets.keys import bind, build_way_back, link_keys
 from app.terminal.widgets.modal import Modal
 
@@ -48,7 +48,7 @@ class ExplanationModal(Modal[None]):
 
     def compose(self) -> ComposeResult:
         with VerticalScroll() as box:
-            box.border_title = Text(f" {clean(self.why.title, 60)} ")
+            box.border_title = Text(f" {clip(self.why.title, 60)} ")
             box.border_subtitle = build_way_back(" esc close ")
             if self.page:
                 more = build_way_back(" → open the manual ·", "screen.read_more")
@@ -58,7 +58,7 @@ class ExplanationModal(Modal[None]):
             if self.why.numbers:
                 yield Static(self._build_numbers())
             if self.why.rule:
-                yield Static(Text(f"rule  {clean(self.why.rule, 60)}\n{clean(self.source, 1500)}"), classes="why--rule")
+                yield Static(Text(f"rule  {clip(self.why.rule, 60)}\n{clean(self.source, 1500)}"), classes="why--rule")
 
     def on_key(self, event: events.Key) -> None:
         """Pass a command's key on to the page below, since explanations say what to press there."""
@@ -72,9 +72,9 @@ class ExplanationModal(Modal[None]):
             await self.app.run_action(f"manual({self.page!r})")
 
     def _build_numbers(self) -> Text:
-        width = min(36, max(len(clean(name, 36)) for name, _ in self.why.numbers))
+        width = min(36, max(len(clip(name, 36)) for name, _ in self.why.numbers))
         rows = Text()
         for number, (name, value) in enumerate(self.why.numbers):
-            rows.append(("\n" if number else "") + clean(name, 36).ljust(width) + "   ", "dim")
+            rows.append(("\n" if number else "") + clip(name, 36).ljust(width) + "   ", "dim")
             rows.append(clean(value, 200), "bold")
         return rows

@@ -12,7 +12,7 @@ from textual.message import Message
 from textual.reactive import reactive
 
 from app.base.models import NamedValue
-from app.base.text import clean, fit
+from app.base.text import abridge, clean, clip, fit
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget, get_first_line
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
@@ -51,7 +51,7 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
 
     def draw(self, canvas: Canvas) -> None:
         if not self.fields:
-            canvas.put(1, 0, clean(self.empty, canvas.width - 2), "muted")
+            canvas.put(1, 0, clip(self.empty, canvas.width - 2), "muted")
             return
         label = min(_MAX_LABEL_CELLS, max(cell_len(clean(field.label, _MAX_LABEL_CELLS)) for field in self.fields))
         rows = _list_rows(self.fields, cells=canvas.width - label - 4, height=canvas.height)
@@ -67,8 +67,8 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
             canvas.put(canvas.width - 1, 0, "↑", "muted")
 
     def _draw_field(self, canvas: Canvas, y: int, field: NamedValue, label: int) -> None:
-        x = canvas.put(1, y, fit(clean(field.label, label), label), "muted") + 2
-        note = clean(field.note, 24)
+        x = canvas.put(1, y, fit(clip(field.label, label), label), "muted") + 2
+        note = clip(field.note, 24)
         why = " ?" if field.has_why else ""
         tail = f"  {note}{why}" if note else why
         room = canvas.width - x - 1
@@ -78,7 +78,7 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
             needed = cell_len(tail)
         if room > needed + 8:
             room -= needed
-        value = clean(field.value, max(1, room))
+        value = abridge(field.value, max(1, room))
         zeros = min(field.zeros, len(value))
         x = canvas.put(x, y, value[:zeros], "zeros")
         x = canvas.put(x, y, value[zeros:], field.tone)

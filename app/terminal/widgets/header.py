@@ -11,7 +11,7 @@ from textual.reactive import reactive
 from app.base.glyphs import FINAL, HEADS, OFFLINE, WAITING
 from app.base.models import HeaderView
 from app.base.short_names import shorten_name
-from app.base.text import clean
+from app.base.text import clean, clip
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 
 _NARROW: Final = 100
@@ -62,9 +62,9 @@ class HeaderBar(CanvasWidget):
         end = canvas.width - 1
         parts = [
             (f"{glyph} {word}" if canvas.width >= _NARROWEST else glyph, tone),
-            (clean(view.clock if view.clock and canvas.width < _NARROW else view.moment, 24), "strong"),
+            (clip(view.clock if view.clock and canvas.width < _NARROW else view.moment, 24), "strong"),
         ]
-        x = canvas.put(0, 0, f" {clean(view.name, 16)} ", "brand") + 1
+        x = canvas.put(0, 0, f" {clip(view.name, 16)} ", "brand") + 1
         room = end - x - sum(cell_len(text) + 3 for text, _ in parts)
         if view.run and canvas.width >= _NARROWEST:
             run_cells = max(_LEAST_RUN_CELLS, min(_RUN_CELLS, room - self._measure_least()))
@@ -79,7 +79,7 @@ class HeaderBar(CanvasWidget):
                 canvas.put(end - cell_len(text), 0, text, colour)
                 end -= cell_len(text) + 3
         for number, fact in enumerate((first, *view.facts[1:])):
-            text = (" · " if number else "") + clean(fact, 30)
+            text = (" · " if number else "") + clip(fact, 30)
             if x + cell_len(text) > end:
                 break
             if number:
@@ -94,17 +94,17 @@ class HeaderBar(CanvasWidget):
     def _measure_least(self) -> int:
         """Return the room that the protocol and the heights need in their shortest forms, with their gaps."""
         view = self.view
-        return cell_len(f"  {clean(view.short, 12)} ▾   #{view.height} {FINAL}{clean(view.final, 20)}")
+        return cell_len(f"  {clip(view.short, 12)} ▾   #{view.height} {FINAL}{clip(view.final, 20)}")
 
     def _choose_words(self, room: int, *, is_narrow: bool) -> tuple[str, str]:
         """Return the heights and the first fact, in the longest form that fits."""
         view = self.view
-        final = clean(f"{view.final} {view.finality}".strip(), 20)
-        first = clean(view.facts[0], 30) if view.facts else ""
+        final = clip(f"{view.final} {view.finality}".strip(), 20)
+        first = clip(view.facts[0], 30) if view.facts else ""
         long = f"height {view.height}" + (f" · final {final}" if final else "")
         middle = f"#{view.height}" + (f" · final {final}" if final else "")
-        short = f"#{view.height}" + (f" {FINAL}{clean(view.final, 20)}" if final else "")
-        brief = clean(view.short, 12) or first
+        short = f"#{view.height}" + (f" {FINAL}{clip(view.final, 20)}" if final else "")
+        brief = clip(view.short, 12) or first
         choices = [(middle, first), (middle, brief), (short, first), (short, brief), (short, "")]
         if not is_narrow:
             main_cells = cell_len(" · ".join(view.facts[:_MAIN_FACTS]) + " ▾")
@@ -131,7 +131,7 @@ class TabBar(CanvasWidget):
 
     def __init__(self, names: Sequence[str], active: int = 0, **options: Any) -> None:
         super().__init__(active, **options)
-        self.names = [clean(name, 16) for name in names]
+        self.names = [clip(name, 16) for name in names]
 
     def show(self, active: int) -> None:
         self.active = active

@@ -38,7 +38,8 @@ from textual.widgets._select import SelectCurrent, SelectOverlay
 from textual.widgets._toast import ToastRack
 from textual.widgets._toggle_button import ToggleButton
 
-from app.base.text import SPACE_IN_NUMBER, clean_lines
+from app.base.quantities import SPACE_IN_NUMBER
+from app.base.text import clean_lines, measure_kept
 
 __all__ = [
     "SYNC_END",
@@ -54,6 +55,7 @@ __all__ = [
 MAX_STYLE_SHEETS: Final = 1024
 MAX_SEQUENCE_LENGTH: Final = _MAX_SEQUENCE_SEARCH_THRESHOLD
 """``XTermParser`` reads a longer escape sequence as single keys."""
+_TRUNCATE: Final = Content.truncate
 
 # Text -----------------------------------------------------------------------------------------------------------------
 
@@ -73,8 +75,15 @@ def _read_as_text(markup: str | Content) -> Content:
 
 
 def keep_numbers_on_one_line() -> None:
-    """Make this process treat a number such as ``5 000 CR`` as one word when it wraps text."""
+    """Make this process treat a number such as ``5 000 CR`` as one word when it wraps or shortens text."""
     rich._wrap.re_word = re.compile(rf"\s*\S+(?:{SPACE_IN_NUMBER}\S+)*\s*")
+    Content.truncate = _truncate  # type: ignore[method-assign, assignment]
+
+
+def _truncate(content: Content, max_width: int, *, ellipsis: bool = False, pad: bool = False) -> Content:
+    if ellipsis and 0 < max_width < content.cell_length:
+        content = _TRUNCATE(content, measure_kept(content.plain[: 8 * max_width + 64], max_width) + 1, ellipsis=True)
+    return _TRUNCATE(content, max_width, pad=pad)
 
 
 def get_border_title(node: DOMNode) -> str:

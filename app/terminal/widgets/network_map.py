@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any, Final
 
+from rich.cells import cell_len
 from textual.geometry import Region
 from textual.message import Message
 from textual.reactive import reactive
@@ -18,7 +19,7 @@ from textual.strip import Strip
 from app.base.glyphs import CUT, HEADS, OFFLINE, get_bar
 from app.base.map_layout import Spot
 from app.base.models import BlockSpread, MapNode, MapView
-from app.base.text import clean, cut
+from app.base.text import clean, clip
 from app.terminal.widgets.braille import BrailleCanvas, get_braille_text
 from app.terminal.widgets.canvas import Canvas, PaintedWidget, build_absorbing_runs, build_strip
 from app.terminal.widgets.keys import bind
@@ -143,18 +144,14 @@ class NetworkMap(PaintedWidget, can_focus=True):
             if picture.nodes_at[picture.spots[node.node]] == node.node:  # in a large network, most are covered
                 canvas.put(*picture.spots[node.node], *_get_glyph(node, is_large))
         marked = [node for node in self.view.nodes if node.node in (chosen, hovered)]
+        for node in sorted(marked, key=lambda node: node.node != chosen):
+            pen = self.cursor_pen if node.node == chosen else "hover"
+            canvas.put(*picture.spots[node.node], _get_glyph(node, is_large)[0], pen)
+            _put_marked_label(canvas, picture.spots[node.node], taken, node, pen)
         if len(self.view.nodes) <= MAX_LABELLED_NODES:
             for node in self.view.nodes:
                 if node not in marked:
                     _put_label(canvas, picture.spots[node.node], taken, node, is_large)
-        for node in sorted(marked, key=lambda node: node.node == chosen):
-            x, y = picture.spots[node.node]
-            pen = self.cursor_pen if node.node == chosen else "hover"
-            text = f" {_get_name(node)} {cut(clean(node.location, 24), 24)} ".replace("  ", " ")
-            canvas.put(x, y, _get_glyph(node, is_large)[0], pen)
-            fits_right = x + 1 + len(text) <= canvas.width
-            label_x = x + 1 if fits_right else max(0, x - len(text))
-            canvas.put(label_x, y, text, pen)
         self.canvas = canvas
         self._glyphs_are_old = False
 
@@ -259,12 +256,32 @@ def _put_label(canvas: Canvas, spot: Spot, taken: set[Spot], node: MapNode, is_l
     else:
         pen = "muted"
     x, y = spot
-    for start in (x + 1, x - len(text)):
-        cells = {(start + offset, y) for offset in range(-1, len(text) + 1)}
-        if not (cells - {spot}) & taken and start >= 0 and start + len(text) <= canvas.width:
+    width = cell_len(text)
+    for start in (x + 1, x - width):
+        cells = _get_cells((start - 1, y), width + 2)
+        if not (cells - {spot}) & taken and start >= 0 and start + width <= canvas.width:
             taken |= cells
             canvas.put(start, y, text, pen)
             return
+
+
+def _put_marked_label(canvas: Canvas, spot: Spot, taken: set[Spot], node: MapNode, pen: str) -> None:
+    """Write a node's name and place beside, above or below it: wherever that hides the least."""
+    text = f" {_get_name(node)} {clip(node.location, 24)} ".replace("  ", " ")
+    x, y = spot
+    width = cell_len(text)
+    beside = [(start, y) for start in (x + 1, x - width) if 0 <= start <= canvas.width - width]
+    lefts = (max(0, min(start, canvas.width - width)) for start in (x, x + 1 - width))
+    around = [(left, row) for left in lefts for row in (y - 1, y + 1) if 0 <= row < canvas.height]
+    options = [*beside, *around] or [(x + 1, y)]
+    start = min(options, key=lambda option: len(_get_cells(option, width) & taken))
+    taken |= _get_cells(start, width)
+    canvas.put(*start, text, pen)
+
+
+def _get_cells(start: Spot, width: int) -> set[Spot]:
+    x, y = start
+    return {(x + offset, y) for offset in range(width)}
 
 
 def _get_name(node: MapNode) -> str:
@@ -287,7 +304,7 @@ def build_legend(view: MapView, width: int) -> Canvas:
         x = canvas.put(x, 0, f"{key.glyph} ", key.pen)
         x = canvas.put(x, 0, key.text, "text") + 2
     for number, group in enumerate(view.groups[: len(HEADS)]):
-        text = f"on {clean(group.label, 12)} ({group.nodes})"
+        text = f"on {clip(group.label, 12)} ({group.nodes})"
         if number and x + len(text) + 2 > width:
             break
         x = canvas.put(x, 0, HEADS[number] + " ", f"head-{number + 1}")
@@ -303,8 +320,8 @@ def build_legend(view: MapView, width: int) -> Canvas:
 def _put_spread(canvas: Canvas, x: int, spread: BlockSpread) -> None:
     """Draw ``block #812 reached 87 % in 1.9 s  ▕██████▋ ▏``, abbreviated to fit."""
     percent = f"{100 * spread.reached:.0f} %"
-    label = clean(spread.label, 20)
-    elapsed = clean(spread.elapsed, 12)
+    label = clip(spread.label, 20)
+    elapsed = clip(spread.elapsed, 12)
     for text, bar_width in (
         (f"{label} reached {percent} in {elapsed}", 16),
         (f"{label} reached {percent} in {elapsed}", 8),

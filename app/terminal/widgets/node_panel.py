@@ -9,7 +9,7 @@ from rich.cells import cell_len
 from textual.reactive import reactive
 
 from app.base.models import Milestone, NamedValue
-from app.base.text import clean, cut
+from app.base.text import abridge, clean, clip, cut
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
@@ -58,16 +58,18 @@ class NodePanel(CanvasWidget, can_focus=True):
 
     def _draw_field(self, canvas: Canvas, y: int, field: NamedValue) -> None:
         canvas.put(1, y, cut(field.label, LABEL_CELLS - 1), "muted")
-        end = canvas.put(LABEL_CELLS + 1, y, clean(field.value, canvas.width - LABEL_CELLS - 2), field.tone)
-        note = clean(field.note, 24)
+        end = canvas.put(LABEL_CELLS + 1, y, abridge(field.value, canvas.width - LABEL_CELLS - 2), field.tone)
+        note = clip(field.note, 24)
         if note and end + cell_len(note) + 2 < canvas.width:
             canvas.put(canvas.width - cell_len(note) - 1, y, note, "muted")
 
     def _draw_event(self, canvas: Canvas, y: int, event: Milestone) -> None:
-        note = "? " if event.why else clean(event.note, 12)
-        note_x = canvas.width - cell_len(note) - 1
         x = canvas.put(1, y, event.time, "muted") + 1
-        canvas.put(x, y, clean(event.text, max(1, note_x - x - 1)), event.tone)
+        note = "? " if event.why else clean(event.note)
+        if not event.why and x + cell_len(f"{event.text} {note} ") > canvas.width:
+            note = ""  # what happened matters more than its delay
+        note_x = canvas.width - cell_len(note) - 1
+        canvas.put(x, y, abridge(event.text, max(1, note_x - x - bool(note))), event.tone)
         canvas.put(note_x, y, note, "key" if event.why else "muted")
 
     def _get_index(self) -> int:

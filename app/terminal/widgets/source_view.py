@@ -15,7 +15,7 @@ from textual.scroll_view import ScrollView
 
 from app.base.models import Marked
 from app.base.syntax import MAX_LINE_CELLS, Language, detect_language, find_texts, tokenize
-from app.base.text import clean
+from app.base.text import clip
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
 
@@ -119,7 +119,7 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
     def draw(self, canvas: Canvas) -> None:
         """Draw the visible lines."""
         if not self.lines:
-            canvas.put(2, 1, clean(self.empty, max(1, canvas.width - 4)), "muted")
+            canvas.put(2, 1, clip(self.empty, max(1, canvas.width - 4)), "muted")
         digits = max(2, len(str(len(self.lines))))
         note_cells = max(map(cell_len, self._notes.values())) + 1 if self._notes else 0
         margin = digits + 2 + note_cells

@@ -6,7 +6,7 @@ from rich.cells import cell_len
 from textual.reactive import reactive
 
 from app.base.models import Milestone
-from app.base.text import clean
+from app.base.text import abridge, clip
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
@@ -55,8 +55,8 @@ class Timeline(LinesWidget, CanvasWidget, can_focus=True):
         x = 4 + TIME_CELLS + 2
         canvas.put(2, y, event.mark, event.tone)
         canvas.put(4, y, event.time, "muted")
-        end = canvas.put(x, y, clean(event.text, max(1, canvas.width - x - 1)), event.tone)
-        note = clean(event.note, 60)
+        end = canvas.put(x, y, abridge(event.text, max(1, canvas.width - x - 1)), event.tone)
+        note = clip(event.note, 60)
         if note and end + cell_len(note) + 3 <= canvas.width:
             canvas.put(canvas.width - 1 - cell_len(note), y, note, "muted")
         canvas.paint(0, y, canvas.width, "cursor" if index == self.cursor and self.has_focus else None, index)

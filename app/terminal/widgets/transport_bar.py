@@ -27,7 +27,7 @@ from app.base.glyphs import (
     format_short,
 )
 from app.base.models import Explanation, TransportView, WorkView
-from app.base.text import clean
+from app.base.text import clean, clip
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
 
@@ -47,7 +47,7 @@ _EDGE_CELLS: Final = 2
 
 
 def _draw_work(canvas: Canvas, work: WorkView) -> None:
-    x = canvas.put(1, 0, f"{clean(work.title, canvas.width - 10)} · ", "strong")
+    x = canvas.put(1, 0, f"{clip(work.title, canvas.width - 10)} · ", "strong")
     x = canvas.put(x, 0, f"{int(100 * work.share)} %".ljust(6), "strong")
     cells = max(0, canvas.width - x - 1)
     canvas.put(x, 0, "─" * cells, "border")
@@ -105,7 +105,7 @@ class TransportBar(CanvasWidget, can_focus=True):
         for glyph, pen, action in buttons if canvas.width >= 60 else buttons[1:4]:
             x = canvas.put(x, 0, glyph, pen, action) + 1
         x = canvas.put(x + 1, 0, self._get_speed_text(), "strong", "screen.steer('change_speed', 1)") + 2
-        tail = clean(view.moment, 28)
+        tail = clip(view.moment, 28)
         hints = "   " + "  ".join(f"{glyph} {name}" for name, glyph in SIGNS.items())
         is_hinted = canvas.width - x - cell_len(tail) - cell_len(hints) >= 40
         end = canvas.width - 2 - cell_len(tail) - (cell_len(hints) if is_hinted else 0)

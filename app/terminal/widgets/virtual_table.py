@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Any
 
 from textual import events
@@ -13,7 +14,8 @@ from textual.scroll_view import ScrollView
 from textual.strip import Strip
 
 from app.base.models import Cell, Column, Table
-from app.base.text import clean, cut, fit, wrap
+from app.base.quantities import round_to_fit
+from app.base.text import abridge, clean, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, LinesWidget
 from app.terminal.widgets.keys import bind, find_offer
 from app.terminal.widgets.run_memory import OfRun
@@ -21,6 +23,7 @@ from app.terminal.widgets.run_memory import OfRun
 Row = Sequence[Cell | str]
 HEADER_ROWS = 1
 _GAP = 2
+_MAX_NUMBER_CELLS = 120
 
 
 class VirtualTable(LinesWidget, ScrollView, can_focus=True):
@@ -108,18 +111,7 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
 
     def get_widths(self, width: int) -> list[int]:
         """Return column widths: 0 for columns that don't fit. Flexible columns share the remaining space."""
-        widths = []
-        left = width - 2
-        for column in self.columns:
-            taken = min(column.width, left) if left >= min(column.width, 4) else 0
-            widths.append(taken)
-            left -= taken + _GAP
-        flexible = [index for index, column in enumerate(self.columns) if column.is_flexible and widths[index]]
-        for number, index in enumerate(flexible):
-            if left + _GAP > 0:
-                share, rest = divmod(left + _GAP, len(flexible))
-                widths[index] += share + (1 if number < rest else 0)
-        return widths
+        return list(_share_width(tuple(self.columns), width))
 
     def render_line(self, y: int) -> Strip:
         """Render the header or a row at the scroll position."""
@@ -148,7 +140,7 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         for column, width, cell in zip(self.columns, self.get_widths(canvas.width), row, strict=False):
             if width:
                 text, tone = (cell.text, cell.tone) if isinstance(cell, Cell) else (cell, "text")
-                canvas.put(x, 0, fit(clean(text, width), width, column.justify), tone)
+                canvas.put(x, 0, fit(_shorten(text, width, column), width, column.justify), tone)
                 x += width + _GAP
         canvas.paint(0, 0, canvas.width, pen)
 
@@ -192,3 +184,42 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         """Return the index of the row at a screen position."""
         index = y - HEADER_ROWS + self.scroll_offset.y
         return index if y >= HEADER_ROWS and index < self.count else None
+
+
+@lru_cache(maxsize=256)
+def _share_width(columns: tuple[Column, ...], width: int) -> tuple[int, ...]:
+    widths = _take_widths(columns, width, has_spares=True)
+    if not all(widths):
+        widths = _take_widths(columns, width, has_spares=False)
+    left = width - sum(taken + _GAP for taken in widths if taken)
+    flexible = [index for index, column in enumerate(columns) if column.is_flexible and widths[index]]
+    for number, index in enumerate(flexible):
+        share, rest = divmod(left, len(flexible))
+        widths[index] += share + (1 if number < rest else 0)
+    return tuple(widths)
+
+
+def _take_widths(columns: tuple[Column, ...], width: int, *, has_spares: bool) -> list[int]:
+    """Give each column its width, from the left. The last that fits may be narrower, if that can hold a number."""
+    widths = [0] * len(columns)
+    left = width - 2
+    for index, column in enumerate(columns):
+        if column.is_spare and not has_spares:
+            continue
+        least = 4 if column.is_flexible or not index else max(4, min(8, 2 * column.width // 3))
+        if left < min(column.width, least):
+            break
+        widths[index] = min(column.width, left)
+        left -= widths[index] + _GAP
+    return widths
+
+
+def _shorten(text: str, width: int, column: Column) -> str:
+    """Return a cell's text in at most ``width`` cells. A number is rounded, and words are shortened."""
+    rounded = _round(text, width, column.is_cost) if width < len(text) <= _MAX_NUMBER_CELLS else None
+    return abridge(rounded or text, width)
+
+
+@lru_cache(maxsize=1024)
+def _round(text: str, width: int, is_cost: bool) -> str | None:
+    return round_to_fit(text, width, is_cost=is_cost)

@@ -11,7 +11,7 @@ from textual.actions import SkipAction
 from textual.reactive import reactive
 
 from app.base.models import Grid, GridCell, GridRow
-from app.base.text import clean, cut, fit, wrap
+from app.base.text import clean, clip, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
@@ -60,7 +60,7 @@ class VoteGrid(CanvasWidget, can_focus=True):
         has_headings = any(grid.columns)
         first_y = self.has_title + has_headings
         if self.has_title:
-            canvas.put(1, 0, clean(grid.title, canvas.width - 2), "strong")
+            canvas.put(1, 0, clip(grid.title, canvas.width - 2), "strong")
         legend = self._wrap_legend(canvas.width - 2, canvas.height - first_y - 1)
         height = max(1, canvas.height - first_y - len(legend))
         self._top = get_first_line(self._top, self.row, len(grid.rows), height)
@@ -79,7 +79,7 @@ class VoteGrid(CanvasWidget, can_focus=True):
             )
         for y, index in enumerate(range(self._top, min(self._top + height, len(grid.rows))), start=first_y):
             row = grid.rows[index]
-            canvas.put(1, y, fit(clean(row.label, label), label), "strong" if row.is_current else "muted")
+            canvas.put(1, y, fit(clip(row.label, label), label), "strong" if row.is_current else "muted")
             self._draw_cells(canvas, y, x=label + 3, widths=widths, cells=list(row.cells), row=index)
         if self._top:
             canvas.put(0, first_y, "↑", "muted")
@@ -122,7 +122,7 @@ class VoteGrid(CanvasWidget, can_focus=True):
                 return
             entity = None if row is None else (row, column)
             pen = self.cursor_pen if entity == chosen else cell.tone
-            canvas.put(x, y, fit(clean(cell.text, widths[column]), widths[column]), pen, entity)
+            canvas.put(x, y, fit(clip(cell.text, widths[column]), widths[column]), pen, entity)
             x += widths[column] + 1
 
     def choose(self, entity: tuple[int, int]) -> bool:

@@ -133,6 +133,11 @@ def _build_missing_block(world: World, block: Hash, at_us: TimeUs) -> Page | Not
     )
 
 
+def count_real_work(target: int) -> int:
+    """Return how many real hashes it takes on average to meet a target."""
+    return max(1, round((1 << 256) / (target + 1)))
+
+
 def build_refused_fields(world: World, refusal: Record, rule: str, message: str) -> tuple[NamedValue, ...]:
     """Return the fields of a refused block or transaction."""
     return (
@@ -146,11 +151,11 @@ def build_refused_fields(world: World, refusal: Record, rule: str, message: str)
 
 _TRANSACTION_COLUMNS: Final = (
     Column("#", 3, "right"),
-    Column("id", 9),
+    Column("id", 9, is_spare=True),
     Column("from", 7, is_flexible=True),
     Column("to", 7, is_flexible=True),
     Column(COIN_SYMBOL, 9, "right"),
-    Column("fee", 8, "right"),
+    Column("fee", 8, "right", is_cost=True),
 )
 
 
@@ -311,7 +316,7 @@ def _build_proof_fields(world: World, record: BlockRecord) -> list[NamedValue]:
         return [NamedValue("hash", "hash", digits, "strong", note="no hashing in this scenario", why=why), difficulty]
     target = presentation.get_target(rules, record.state)
     digits_allowed = f"{target:064x}"
-    scale = f"scaled: 1 in {format_count((1 << 256) // (target + 1))}"
+    scale = f"scaled: 1 in {format_count(count_real_work(target))}"
     return [
         NamedValue(
             key="hash",

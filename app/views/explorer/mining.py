@@ -21,8 +21,8 @@ from app.run.faults.byzantine import list_dishonest
 from app.run.faults.liveness import Liveness, get_interval_us
 from app.run.protocols.board import Board
 from app.run.protocols.presentation import get_hash_rate, get_presentation
+from app.views.explorer.block import count_real_work
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.difficulty import MAX_HASH
 from chain.consensus.ghost import GhostRules, GhostSeal
 from chain.consensus.proof_of_work import ProofOfWorkRules, WorkSeal
 from chain.encoding import encode
@@ -53,7 +53,7 @@ class Candidate(NamedTuple):
     @property
     def real_work(self) -> int:
         """How many real hashes it takes on average."""
-        return max(1, round((MAX_HASH + 1) / (self.target + 1)))
+        return count_real_work(self.target)
 
 
 class MinerRow(NamedTuple):

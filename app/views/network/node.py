@@ -14,6 +14,7 @@ from app.base.entities import Entity, Kind
 from app.base.formatting import (
     format_amount,
     format_clock,
+    format_clock_seconds,
     format_coins,
     format_count,
     format_delay,
@@ -189,7 +190,8 @@ def _iter_payee(world: World, node: int, at_us: TimeUs, own: Collection[bytes]) 
     payee = find_payee(world, at_us)
     if payee is not None and payee.node == node:
         name = "you" if payee.address in own else Holders(world).describe(payee.address)
-        yield NamedValue("payee", "mines for", name, "accent", entity=Entity("address", payee.address))
+        since = f"since {format_clock_seconds(payee.since_us)}"  # the rewards above include those before
+        yield NamedValue("payee", "mines for", name, "accent", note=since, entity=Entity("address", payee.address))
 
 
 # Peers -----------------------------------------------------------------------------------------------------------

@@ -3,13 +3,15 @@
 import re
 import unicodedata
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from rich.cells import cell_len
 
 from app.base import glyphs
 from app.base.glyphs import format_short, get_bar, get_sparkline
-from app.base.text import clean, cut, cut_sentence, fit, set_in
+from app.base.quantities import round_to_fit
+from app.base.text import abridge, clean, clip, cut, fit, set_in, wrap
 
 
 def test_removes_control_and_bidirectional_characters() -> None:
@@ -74,10 +76,62 @@ def test_abbreviates_numbers() -> None:
     ]  # fmt: skip
 
 
-def test_a_cut_sentence_has_all_digits_of_a_number_or_none() -> None:
-    text = "rent · block 1 204 · 42 blocks deep"
-    for width in range(len(text) + 2):
-        short = cut_sentence(text, width)
-        assert cell_len(short) <= width
-        assert set(re.findall(r"\d[\d ]*\d|\d", short)) <= {"1 204", "42"}
-    assert [cut_sentence(text, width) for width in (23, 24)] == ["rent · block 1 204 · …", "rent · block 1 204 · 42…"]
+QUANTITIES = (
+    "1 204",
+    "42",
+    "#128′",
+    "n07",
+    "1 min 21 s",
+    "9.8 s",
+    "71 kB",
+    "1.2 TH/s",
+    "21 000 gas",
+    "5 kWh",
+    "2.5 PZZ",
+)
+
+
+@pytest.mark.parametrize("quantity", QUANTITIES)
+def test_a_quantity_is_shown_whole_or_not_at_all(quantity: str) -> None:
+    text = f"房租 is about {quantity} for now"
+    for width in range(cell_len(text) + 2):
+        for short in (cut(text, width), clip(text, width), abridge(text, width)):
+            assert cell_len(short) <= width
+            assert quantity in short or not re.search(r"[\d#]", short)
+            assert not re.search(r"\d…", short)
+        if width >= len(quantity):
+            assert any(quantity in line for line in wrap(text, width))
+
+
+def test_a_quantity_that_is_wider_than_a_line_breaks_between_its_words() -> None:
+    assert wrap("20 coins", 6) == ["20", "coins"]
+
+
+def test_hashes_and_data_are_truncated_anywhere() -> None:
+    assert cut("0" * 64, 6) == "00000…"
+    assert clean("Student 20261234", 12) == "Student 202…"
+
+
+def test_an_amount_matters_more_than_an_address() -> None:
+    assert abridge("You paid cr1qe4jp…gpcf 20 CR. It is in block 7.", 25) == "You paid cr1qe4jp… 20 CR…"
+    assert abridge("You paid Omar 20 CR. It is in block 7.", 26) == "You paid Omar 20 CR. It i…"
+
+
+@pytest.mark.parametrize(
+    ("text", "width", "down", "up"),
+    [
+        ("0.001412", 6, "0.0014", "0.0015"),
+        ("99.9999 CR", 7, "99.9 CR", "100 CR"),
+        ("−20.0014", 6, "−20.01", "−20.01"),
+        ("0.000021", 6, "2.1e-5", "2.1e-5"),
+        ("1 234 567.5", 6, "1.23M", "1.24M"),
+        ("1 000 000 000 000 000 001", 6, "1e18", "1.1e18"),
+        ("00:12:34.567", 9, "00:12:34", "00:12:34"),
+        ("+1 min 21 s", 8, "+1 min", "+1 min"),
+        ("0.000021", 3, None, None),
+        ("#1204", 4, None, None),
+    ],
+)
+def test_balances_round_down_and_costs_up_and_nothing_to_zero(text, width, down, up) -> None:
+    assert round_to_fit(text, width) == down
+    assert round_to_fit(text, width, is_cost=True) == up

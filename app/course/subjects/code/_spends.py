@@ -3,7 +3,7 @@
 from contextlib import suppress
 from typing import Final, NamedTuple
 
-from app.base.text import cut
+from app.base.text import truncate
 from app.course.subjects.code._plan import Trial
 from app.figures.model import Caption, Part, State
 from app.views.explorer.inspector.adversary import LAST_HEIGHT, THIEF, Finding, Spend, find_own_spend, find_theft
@@ -134,11 +134,11 @@ class Run:
         word = self._get_word(position)
         with suppress(ValueError):
             word = name_item(bytes.fromhex(word[2:]), self.labels) if word.startswith("0x") else word
-        return cut(word, WORD_CELLS)
+        return truncate(word, WORD_CELLS)
 
     def _name_item(self, item: bytes) -> str:
         name = name_item(item, self.labels)
-        return cut(name if item in self.labels or len(name) <= ITEM_CELLS else item.hex(), ITEM_CELLS)
+        return truncate(name if item in self.labels or len(name) <= ITEM_CELLS else item.hex(), ITEM_CELLS)
 
     def _is_skipped(self, position: Position) -> bool:
         before = self.steps.get(position._replace(words=position.words - 1))
@@ -179,7 +179,7 @@ class Run:
         if shown < self.end:
             return Caption(self._describe_word(self.result, shown))
         if error := describe_error(self.result.trace):
-            return Caption(cut(f"It stays locked: {error}.", SENTENCE_CELLS), ("locked",))
+            return Caption(truncate(f"It stays locked: {error}.", SENTENCE_CELLS), ("locked",))
         return Caption("True is on top, so the lock opens.", ("opens",))
 
     def _describe_word(self, result: OwnScript, shown: Position) -> str:
@@ -191,4 +191,4 @@ class Run:
         instruction = result.trace.phases[shown.script].instructions[shown.words - 1]
         if instruction.data is not None or self._get_word(shown).isdecimal():
             return f"{self._name(shown)} goes on top of the stack."
-        return cut(explain_instruction(instruction).replace("OP_", ""), SENTENCE_CELLS)
+        return truncate(explain_instruction(instruction).replace("OP_", ""), SENTENCE_CELLS)

@@ -11,7 +11,7 @@ from textual.widgets import Static
 from app.base.formatting import plural
 from app.base.glyphs import ATTACK, RISING
 from app.base.models import Tone
-from app.base.text import clean, cut, set_in, wrap
+from app.base.text import clean, clip, cut, set_in, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.charts import LineChart
 from app.terminal.widgets.keys import bind
@@ -158,7 +158,7 @@ class GradeTiles(CanvasWidget):
 def _draw_tile(canvas: Canvas, readings: Readings, grade: Grade, *, left: int, width: int) -> None:
     tone = get_tone(grade)
     inner = width - 2
-    canvas.put(left, 0, f"╭{set_in(clean(grade.name, inner - 2), inner, '─')}╮", tone)
+    canvas.put(left, 0, f"╭{set_in(clip(grade.name, inner - 2), inner, '─')}╮", tone)
     for y in range(1, canvas.height - 1):
         canvas.put(left, y, f"│{' ' * inner}│", tone)
     canvas.put(left, canvas.height - 1, f"╰{set_in(grade.note, inner, '─') if grade.note else '─' * inner}╯", tone)

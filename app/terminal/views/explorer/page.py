@@ -14,7 +14,7 @@ from textual.widgets import Static
 
 from app.base.entities import Entity
 from app.base.models import Explanation
-from app.base.text import clean
+from app.base.text import clean, clip
 from app.run.session import Session
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.run_screen import RunScreen
@@ -100,12 +100,12 @@ class PageScreen(Panels, RunScreen):
         state = f"   {clean(page.state, 240)}", get_style(page.tone)
         sentences = re.split(r"(?<=[.?!]) ", clean(page.meaning, 320))
         texts = (
-            Content.assemble((clean(page.title, 80), "bold"), state, ("\n" + " ".join(sentences[:count]), "$muted"))
+            Content.assemble((clip(page.title, 80), "bold"), state, ("\n" + " ".join(sentences[:count]), "$muted"))
             for count in range(len(sentences), 0, -1)
         )
         width = title.content_size.width or self.size.width
         fitting = (text for text in texts if text.get_height({}, width) <= TITLE_ROWS)
-        title.update(next(fitting, Content.assemble((clean(page.title, 80), "bold"), state)))
+        title.update(next(fitting, Content.assemble((clip(page.title, 80), "bold"), state)))
 
     def get_panels(self) -> list[Panel]:
         """Return the fields, the timeline and the tables."""

@@ -65,8 +65,8 @@ class SafetyChart(CanvasWidget, can_focus=True):
             across = (time_us - start_us) * (2 * width - 1) // max(1, end_us - start_us)
             return across, round(depth * (4 * height - 1))
 
-        for depth, name in curve.ticks:
-            y = top + locate(0, depth)[1] // 4
+        ticks = {top + locate(0, depth)[1] // 4: name for depth, name in curve.ticks}  # a low chart has fewer
+        for y, name in ticks.items():
             canvas.put(left - 1 - cell_len(name) - 1, y, f"{name} ", "muted")
             canvas.put(left, y, "┈" * width, "border")
         dots = BrailleCanvas(width, height)
@@ -83,14 +83,25 @@ class SafetyChart(CanvasWidget, can_focus=True):
             for y in range(high, low + 1):
                 canvas.put(x, y, "●" if y == middle else "│", "warning")
         canvas.put(left - 1, top + height, "└" + "─" * width, "border")
-        for time_us, limit, confirmations in curve.passed:
+        labelled = set[int]()
+        for time_us, limit, confirmations in reversed(curve.passed):  # of two in one row, the safer one is shown
             x, y = locate(time_us, limit)
-            x = left + x // 2
-            y = top + y // 4
-            text = format_clock_seconds(time_us)
-            text += f" · {plural(confirmations, 'block')}" if confirmations else ""
-            canvas.put(x, y, "◆", "good")
-            canvas.put(x - len(text) - 1 if x - len(text) > left else x + 2, y, text, "good")
+            cell = left + x // 2, top + y // 4
+            if cell[1] not in labelled:
+                labelled.add(cell[1])
+                _put_passing(canvas, cell, left, time_us, confirmations)
         canvas.put(left, top + height + 1, format_clock_seconds(start_us), "muted")
         end = format_clock_seconds(end_us)
         canvas.put(canvas.width - 1 - len(end), top + height + 1, end, "muted")
+
+
+def _put_passing(canvas: Canvas, cell: tuple[int, int], left: int, time_us: int, confirmations: int) -> None:
+    """Mark where the curve passed a limit, with as much of its label as fits on either side."""
+    x, y = cell
+    canvas.put(x, y, "◆", "good")
+    clock = format_clock_seconds(time_us)
+    for text in (f"{clock} · {plural(confirmations, 'block')}" if confirmations else clock, clock):
+        for start in (x - len(text) - 1, x + 2):
+            if left <= start <= canvas.width - len(text):
+                canvas.put(start, y, text, "good")
+                return

@@ -9,7 +9,7 @@ from textual.message import Message
 
 from app.base.commands import name_key
 from app.base.glyphs import CUT
-from app.base.text import clean, cut, fit, wrap
+from app.base.text import clean, clip, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import Offer, bind
 from app.terminal.widgets.run_memory import OfRun
@@ -269,7 +269,7 @@ def _is_in_view(stroke: Stroke, left: int, width: int) -> bool:
 
 def _draw_rule(canvas: Canvas, y: int, title: str, note: str = "") -> None:
     canvas.put(0, y, "─" * canvas.width, "border")
-    end = canvas.put(1, y, f" {clean(title, max(1, canvas.width - 22))} ", "strong")
+    end = canvas.put(1, y, f" {clip(title, max(1, canvas.width - 22))} ", "strong")
     if note:
         canvas.put(end, y, cut(f"{note} ", canvas.width - end - 20), "muted")
 
@@ -339,7 +339,7 @@ def _draw_facts(canvas: Canvas, facts: Sequence[Fact], top: int, width: int, row
         if index and y < top + rows - 1 and (has_own_rows or x + len(lead) + cell_len(fact.text) > width):
             x, y = 1, y + 1
         x = canvas.put(x, y, lead, "muted")
-        text = clean(fact.text, width)
+        text = clip(fact.text, width)
         is_followed = y == top + rows - 1 and index < len(facts) - 1
         reserved = TOPIC_CELLS + len(more) + 3 if is_followed else 0  # for the next topic, and the sign
         if x + cell_len(text) + reserved <= width + 1:
@@ -355,5 +355,5 @@ def _draw_facts(canvas: Canvas, facts: Sequence[Fact], top: int, width: int, row
 def _draw_source(canvas: Canvas, trace: Trace, step: Step, *, left: int, top: int, rows: int) -> None:
     for y, (number, line) in enumerate(list_source(trace, step, rows), top):
         is_current = number == step.line
-        text = f"{'▸' if is_current else ' '}{number:>4} {clean(line, canvas.width)}"
+        text = f"{'▸' if is_current else ' '}{number:>4} {clip(line, canvas.width)}"
         canvas.put(left, y, fit(text, canvas.width - left), "tab" if is_current else "muted")

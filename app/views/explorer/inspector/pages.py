@@ -243,7 +243,7 @@ def _build_transactions(block: RealBlock) -> Table[RealTransaction]:
         Column("ID", 10, is_flexible=True),
         Column("in → out", 9),
         Column("pays", 17, "right"),
-        Column("fee", 14, "right"),
+        Column("fee", 14, "right", is_cost=True),
     )
     return Table("Transactions", columns, block.transactions, build_row, build_entity)
 

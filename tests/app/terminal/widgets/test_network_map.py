@@ -1,5 +1,7 @@
 """The network map: positions of nodes, movement, and selection."""
 
+import re
+
 import pytest
 from textual.geometry import Size
 
@@ -233,3 +235,16 @@ def test_a_large_map_draws_a_sample_with_the_cut_link_and_those_of_the_selected_
     still = picture.draw_still(view, {7})
     for peer in (27, 137, 417):
         assert {still.pens[y // 4][x // 2] for x, y in picture.get_path(7, peer) if y >= 0} == {PEN["link-active"]}
+
+
+@pytest.mark.parametrize("size", [(80, 10), (120, 30)])
+async def test_the_selected_label_hides_no_node_and_no_part_of_another_label(stage, size) -> None:
+    nodes = tuple(MapNode(n, f"n{n:02d}", "New York", 40.7, -74.0 + 9 * (n % 3)) for n in range(6))
+    app = stage(NetworkMap(MapView(nodes)))
+    async with app.run_test(size=size) as pilot:
+        for _ in nodes:
+            await pilot.press("]")
+            picture = "\n".join(app.get_lines()[:-1])
+            assert picture.count("●") == len(nodes)
+            assert f" n{app.widget.chosen:02d} New York" in picture
+            assert not re.search(r"[\dn]", re.sub(r"n\d\d", "", picture))
