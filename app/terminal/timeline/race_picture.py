@@ -11,7 +11,7 @@ from textual.strip import Strip
 
 from app.base.formatting import format_span
 from app.base.glyphs import CUT, FINAL, NOW, PAYMENT
-from app.base.text import clean, cut, cut_sentence
+from app.base.text import clean, cut
 from app.run.futures.payment_comparison import PaymentCourse, Stage, Turn
 from app.terminal.widgets.block_box import LARGE, ROW, SMALL, Box, BoxSize, build_box, couple, draw_box
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
@@ -133,7 +133,7 @@ def _describe_finality(lane: Lane, heat: Heat) -> str:
         return ""
     text = _describe_turn(course, course.turns[-1])
     if len(lane.payments) > 1:
-        text = f"{cut_sentence(label, LABEL_CELLS)}: {text}"
+        text = f"{cut(label, LABEL_CELLS)}: {text}"
     return f"{text} (forecast)" if course.final_us > heat.now_us else text
 
 
@@ -243,7 +243,7 @@ class _Painter:
             spare = len(band) - cell_len(name)
             x = band.start + spare // 2 if spare >= 2 else band.stop
             x = max(free, min(x, canvas.width - cell_len(name)))
-            free = canvas.put(x, y, cut_sentence(name, canvas.width - x), "bad")
+            free = canvas.put(x, y, cut(name, canvas.width - x), "bad")
 
     def _draw_lane(self, lane: Lane, y: int) -> int:
         """Draw a run from a row on, and return the row after it."""
@@ -256,7 +256,7 @@ class _Painter:
         for row in range(top, y):
             self._shade(lane, row)
         for label, course in lane.payments:
-            self.canvas.put(0, y, cut_sentence(label, self._left - 1), "payment")
+            self.canvas.put(0, y, cut(label, self._left - 1), "payment")
             self._draw_course(course, y, lane.shortfalls.get(course.id, "") if course else "")
             y += 2 if self.layout.has_times else 1
         return y
@@ -373,7 +373,7 @@ class _Painter:
             if shortfall and turn is course.turns[0] and turn.stage == "waiting":
                 words = (f"waits: your side has {shortfall}", f"waits: {shortfall}", *words)
             if right == canvas.width and course.reason:
-                words = (cut_sentence(clean(course.reason), right - free - 2),)
+                words = (cut(clean(course.reason), right - free - 2),)
             self._write_between(free, right, y, words, style.pen)
         if self.layout.has_times:
             times = _describe_times(course, self.heat.now_us, canvas.width)
