@@ -1,7 +1,7 @@
 """The mempool view: the bids for a node's next block, and its tables and charts, as tabs or beside them.
 
 Select a node with ``[`` and ``]`` or in the table. While the run is playing, the visible panels are updated every
-second frame, and the lists less often.
+second frame, and the lists, if they are tabs, less often.
 """
 
 from functools import cached_property
@@ -113,7 +113,9 @@ class MempoolView(Panels, View):
             self._mempool = get_mempool(world, self._node, at_us)
         mempool = self._mempool
         assert mempool is not None
-        if self._list_pace.is_due(session, self._node):  # also while they are hidden, since their tabs count
+        # Side by side, all panels must show the same moment. Hidden lists are updated too, since their tabs count.
+        are_lists_due = is_due if self.is_spread else self._list_pace.is_due(session, self._node)
+        if are_lists_due:
             waiting = build_waiting_table(world, get_holders(self.app, world), mempool, project_blocks(mempool))
             self._get_table("list").show_table(waiting)
             self._get_table("nodes").cursor = self._node
