@@ -50,6 +50,7 @@ MOVING_ON: Final = ("go.panel", "go.focus")
 """Commands that move within a page. They are listed with its own."""
 NO_ACCOUNT: Final = "You don't have an account yet. Get some coins or create a wallet."
 NO_MINING: Final = "Under this protocol, a node can't choose when it makes a block."
+IN_DIALOG: Final = "Close this dialog first."
 IN_OTHER_VIEW: Final = 0.85
 """The weight in a search of a command that leads to another view."""
 ON_OTHER_PAGE: Final = 0.8
@@ -62,7 +63,8 @@ def build_menu(app: WalletProgram) -> MenuEntry:
     """Return the menu of the top screen."""
     screen = app.screen
     if isinstance(screen, Dialog):
-        return MenuEntry("In this dialog", group=tuple(_iter_buttons(screen)))
+        behind = tuple(entry._replace(obstacle=IN_DIALOG) for entry in _iter_absent(app))
+        return MenuEntry("In this dialog", group=tuple(_iter_buttons(screen)), unlisted=behind)
     if screen.is_modal:
         return MenuEntry("Menu")
     entity = screen.get_focused_entity() if isinstance(screen, RunScreen) else None

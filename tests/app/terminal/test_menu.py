@@ -204,3 +204,10 @@ async def test_a_search_field_stays_in_place_and_alt_d_deletes_a_word(start_stil
         app.post_message(events.Key("alt+d", "d"))
         await app.wait_until(lambda: field.value == "split ")
         assert app.focused is field
+
+
+async def test_the_menu_of_a_dialog_says_how_to_reach_other_commands(start_still: Any) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        await pilot.press("ctrl+s", "f10", *"mine")
+        assert "Mine into my wallet" in list_titles(app)
+        assert "Close this dialog first." in app.get_text()
