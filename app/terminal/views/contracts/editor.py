@@ -109,8 +109,8 @@ class ContractEditor(Modal[NewContract]):
             with Horizontal():
                 yield self._languages
                 yield PlainInput(self._proposed_name, id="editor-name", placeholder="name", compact=True)
-                yield KeyButton("Compile", "ctrl+r", id="editor-compile", variant="primary", action="screen.compile")
-                yield KeyButton("Leave", "esc", id="editor-leave", action="screen.close")
+                yield KeyButton("Compile", id="editor-compile", variant="primary", action="screen.compile")
+                yield KeyButton("Leave", id="editor-leave", action="screen.close")
             self._area.tab_behavior = "indent"
             yield self._area
             yield Static(id="editor-problem", markup=False)

@@ -42,7 +42,7 @@ def build_card(
     listed = " · ".join(f"{token.whole}{token.fraction} {token.label}" for token in tokens)
     more: list[Line] = [[("tokens    ", "muted"), (listed, "strong")]] if tokens else []
     if app.wallets.is_one_of_several and is_own:
-        more.append([("wallet    ", "muted"), (app.wallets.name, "strong")])
+        more.append([("wallet    ", "muted"), (f"“{app.wallets.name}”", "strong")])
     if account.policy is not None:
         more.append([("keys      ", "muted"), (describe_keys(account), "text")])
     if app.wallets.throwaway is not None and is_own:

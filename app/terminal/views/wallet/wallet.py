@@ -11,7 +11,7 @@ from typing import Any, Final
 from msgspec.structs import replace
 from textual import events, getters, on
 from textual.app import ComposeResult
-from textual.containers import Horizontal, Vertical
+from textual.containers import Grid, Horizontal, Vertical
 from textual.content import Content
 from textual.geometry import Size
 from textual.widgets import Button, Static
@@ -95,29 +95,28 @@ class WalletView(Panels, View):
     BESIDE_FROM = 114
     ALL_FROM = Size(160, 40)
     DEFAULT_CSS = """
-    WalletView { layout: grid; grid-size: 2; grid-columns: 42 1fr; grid-rows: 13 1fr 1; }
-    WalletView > #wallet-history, WalletView > #wallet-tools { column-span: 2; }
+    WalletView > #wallet-grid { grid-size: 2; grid-columns: 42 1fr; grid-rows: 13 1fr 1; }
+    WalletView #wallet-history, WalletView #wallet-tools { column-span: 2; }
     WalletView #wallet-main { padding: 0 1; }
     WalletView #wallet-contacts { height: 5; }
     WalletView Balances { height: 3; }
     WalletView #wallet-history, WalletView #wallet-numbers { height: 1fr; }
     WalletView #wallet-divider { height: 1; color: $muted; text-wrap: nowrap; }
-    WalletView #wallet-actions, WalletView > #wallet-tools { height: 1; }
+    WalletView #wallet-actions, WalletView #wallet-tools { height: 1; }
     WalletView .buttons KeyButton { margin-right: 1; }
     WalletView.-cramped #do-search { display: none; }
     WalletView #wallet-none { display: none; align: center middle; height: 1fr; padding: 0 1; }
     WalletView #wallet-none Lines { width: 68; max-width: 100%; height: 6; }
     WalletView #wallet-none Horizontal { width: auto; height: auto; }
     WalletView.-formless #wallet-divider, WalletView.-formless #wallet-send { display: none; }
-    WalletView.-authors #wallet-actions, WalletView.-authors > #wallet-tools { visibility: hidden; }
-    WalletView.-none { layout: vertical; }
+    WalletView.-authors #wallet-actions, WalletView.-authors #wallet-tools { visibility: hidden; }
     WalletView.-none > * { display: none; }
     WalletView.-none > #wallet-none { display: block; }
-    WalletView.-folded { grid-size: 1; grid-columns: 1fr; }
-    WalletView.-spread { grid-columns: 58 1fr; }
-    WalletView.-spread > #wallet-side { row-span: 3; }
-    WalletView.-folded > #wallet-history, WalletView.-folded > #wallet-tools,
-    WalletView.-spread > #wallet-history, WalletView.-spread > #wallet-tools { column-span: 1; }
+    WalletView.-folded > #wallet-grid { grid-size: 1; grid-columns: 1fr; }
+    WalletView.-spread > #wallet-grid { grid-columns: 58 1fr; }
+    WalletView.-spread #wallet-side { row-span: 3; }
+    WalletView.-folded #wallet-history, WalletView.-folded #wallet-tools,
+    WalletView.-spread #wallet-history, WalletView.-spread #wallet-tools { column-span: 1; }
     WalletView.-folded #wallet-contacts, WalletView.-spread #wallet-contacts { height: 1fr; }
     """
 
@@ -134,41 +133,42 @@ class WalletView(Panels, View):
     _fees: tuple[FeeChoice, ...] = ()
 
     def compose(self) -> ComposeResult:
-        with Vertical(id="wallet-side", classes="panels"):
-            yield VirtualTable(ACCOUNT_COLUMNS, id="wallet-accounts", classes="panel", empty="No account")
-            yield VirtualTable(
-                CONTACT_COLUMNS,
-                id="wallet-contacts",
-                classes="panel",
-                empty=f"Press {name_key('wallet.contact')} to add one",
-            )
-            yield FieldList(id="wallet-numbers", classes="panel")
-            with Horizontal(id="wallet-actions", classes="buttons"):
-                key = name_key("wallet.add")
-                yield _build_button("+ Account", key, tooltip=f"Add an account ({key})")
-                yield _build_button("Restore", "r", tooltip="Restore from a recovery phrase (r)")
-                yield _build_button("Lock", "l", id="do-lock", tooltip="Lock or unlock (l)")
-        with Vertical(id="wallet-main", classes="panel"):
-            yield Balances()
-            yield Lines(id="wallet-card")
-            yield Static("── Send " + "─" * 200, id="wallet-divider")
-            yield SendForm(id="wallet-send")
-        # the entry: in a field of the form, keys such as f would be typed
-        yield PaymentHistory(id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
-        with Horizontal(id="wallet-tools", classes="buttons"):
-            yield _build_button("Speed up", "u", id="do-speed-up", disabled=True, tooltip="Offer a higher fee (u)")
-            yield _build_button(
-                "Cancel", "x", id="do-cancel", disabled=True, tooltip="Replace it with a payment to yourself (x)"
-            )
-            yield _build_button("Label", "n", tooltip="Add a private note (n)")
-            yield KeyButton(
-                "Search",
-                action="app.press('“Search history”')",
-                id="do-search",
-                tooltip="Filter the payments",
-            )
-            yield _build_button("Several", "+", tooltip="Pay several recipients at once (+)")
-            yield _build_button("More", "e", tooltip="Wallets, backups, messages … (e)")
+        with Grid(id="wallet-grid"):
+            with Vertical(id="wallet-side", classes="panels"):
+                yield VirtualTable(ACCOUNT_COLUMNS, id="wallet-accounts", classes="panel", empty="No account")
+                yield VirtualTable(
+                    CONTACT_COLUMNS,
+                    id="wallet-contacts",
+                    classes="panel",
+                    empty=f"Press {name_key('wallet.contact')} to add one",
+                )
+                yield FieldList(id="wallet-numbers", classes="panel")
+                with Horizontal(id="wallet-actions", classes="buttons"):
+                    key = name_key("wallet.add")
+                    yield _build_button("+ Account", key, tooltip=f"Add an account ({key})")
+                    yield _build_button("Restore", "r", tooltip="Restore from a recovery phrase (r)")
+                    yield _build_button("Lock", "l", id="do-lock", tooltip="Lock or unlock (l)")
+            with Vertical(id="wallet-main", classes="panel"):
+                yield Balances()
+                yield Lines(id="wallet-card")
+                yield Static("── Send " + "─" * 200, id="wallet-divider")
+                yield SendForm(id="wallet-send")
+            # the entry: in a field of the form, keys such as f would be typed
+            yield PaymentHistory(id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
+            with Horizontal(id="wallet-tools", classes="buttons"):
+                yield _build_button("Speed up", "u", id="do-speed-up", disabled=True, tooltip="Offer a higher fee (u)")
+                yield _build_button(
+                    "Cancel", "x", id="do-cancel", disabled=True, tooltip="Replace it with a payment to yourself (x)"
+                )
+                yield _build_button("Label", "n", tooltip="Add a private note (n)")
+                yield KeyButton(
+                    "Search",
+                    action="app.press('“Search history”')",
+                    id="do-search",
+                    tooltip="Filter the payments",
+                )
+                yield _build_button("Several", "+", tooltip="Pay several recipients at once (+)")
+                yield _build_button("More", "e", tooltip="Wallets, backups, messages … (e)")
         with Vertical(id="wallet-none"):
             yield Lines(id="wallet-invitation")
             with Horizontal(classes="buttons"):
@@ -348,7 +348,7 @@ class WalletView(Panels, View):
         has_lists = self.active or not self._is_folded
         upper_rows = max(rows, LIST_ROWS) if has_lists and not self.is_spread else rows
         if self.is_new("rows", upper_rows):
-            self.styles.grid_rows = f"{upper_rows} 1fr 1"
+            self.query_one(Grid).styles.grid_rows = f"{upper_rows} 1fr 1"
         self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, holdings))
         names = holders.labels, self.app.wallets.others, holders.participants, self.app.wallets.contacts
         if self.is_new("known", (names, self.app.wallets.accounts, account)):

@@ -74,3 +74,12 @@ async def test_the_welcome_and_the_tour_keep_a_readable_width(home):
         await player.press("enter")
         await player.see("esc leave tour")
         assert player.app.home.query_one("#invitation-text", Static).size.width <= PROSE_CELLS
+
+
+async def test_without_an_account_no_size_shows_the_panels(home):
+    async with play(home, LARGE) as player:
+        await player.press("escape", "3")
+        for size in (60, 18), (120, 36), LARGE:
+            await resize(player, size)
+            await player.see("[f] Get coins", " More")
+            assert "╭" not in player.text

@@ -87,12 +87,12 @@ async def test_a_scheduled_payment_names_the_wallet_that_it_waits_for(home):
     async with play_with_coins(home) as player:
         wallets = player.app.wallets
         create_club(home / "wallet-2.json").add_watch_only(wallets.account.address_text, "Maya")
-        await player.see("wallet    Wallet")
+        await player.see("wallet    “Wallet”")
         player.app.payments.schedule(wallets.account, (Transfer(decode_address(FIRST), 7 * COIN),), "normal", "in 5s")
         await choose(player, "switch_wallet")
         await player.type("Club")
         await player.press("enter")
-        await player.see("wallet    Club")
+        await player.see("wallet    “Club”")
         await player.press("l")
         await player.see("Unlock the wallet “Club”")
         await fill(player, PASSWORD)
