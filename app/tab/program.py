@@ -205,6 +205,8 @@ def _describe_screen(app: ChainroomApp) -> dict[str, Any]:
     is_slide_show = app.slide_show.is_on
     state["slide"] = number_slide(app.run_shown) if is_slide_show else ""
     state["slideText"] = slide.name if is_slide_show and (slide := find_slide(app.run_shown)) else ""
+    helps = app.screen.query(".field-help").results(Static)  # it is far from the cursor, which screen readers follow
+    state["fieldHelp"] = " ".join(str(line.content) for line in helps)
     state["isPresenting"] = app.is_presenting
     columns = list(app.screen.query("#lesson").results(Static))
     if app.is_in_lesson:

@@ -4,6 +4,7 @@ This module imports the engine, so it must only be imported after the first pain
 """
 
 import re
+import tomllib
 from collections.abc import Callable
 from functools import cache
 from typing import Final, NamedTuple
@@ -173,8 +174,11 @@ def forget_chain(scenario: Scenario, seed: int) -> Scenario:
 
 def read_shipped_scenario(name: str) -> Scenario:
     """Return a packaged scenario. Raises InvalidScenario."""
-    path = get_shipped_scenarios() / f"{name}.toml"
-    return load_scenario(path.read_text(encoding="utf-8"), name)
+    return load_scenario(_read_shipped_text(name), name)
+
+
+def _read_shipped_text(name: str) -> str:
+    return (get_shipped_scenarios() / f"{name}.toml").read_text(encoding="utf-8")
 
 
 def list_scenarios() -> list[str]:
@@ -185,6 +189,14 @@ def list_scenarios() -> list[str]:
 def list_offered_scenarios() -> list[str]:
     """Return the names of the packaged scenarios that menus offer, without reading them."""
     return [name for name in list_scenarios() if name not in RETIRED_SCENARIOS]
+
+
+@cache
+def list_scenario_titles() -> tuple[tuple[str, str], ...]:
+    """Return title and name of the offered scenarios, sorted. Loading them would take ten times as long."""
+    texts = {name: _read_shipped_text(name) for name in list_offered_scenarios()}
+    titles = ((tomllib.loads(text)["title"], name) for name, text in texts.items())
+    return tuple(sorted(titles, key=lambda pair: pair[0].casefold()))
 
 
 @cache

@@ -18,7 +18,7 @@ class GlossaryScreen(Modal[None]):
     DEFAULT_CSS = """
     GlossaryScreen { align: center middle; }
     GlossaryScreen > Vertical {
-        width: 90; max-width: 96%; height: 90%; background: $surface; padding: 1 2;
+        width: 90; height: 90%; background: $surface; padding: 1 2;
         border: round $primary; border-title-color: $primary; border-title-style: bold; border-subtitle-color: $muted;
     }
     GlossaryScreen VerticalScroll { margin-top: 1; }

@@ -61,6 +61,7 @@ class PlaygroundScreen(Screen[None]):
 
     def __init__(self, get_task: Callable[[], Task] = Task) -> None:
         super().__init__()
+        self._has_excess = False
         self._get_task = get_task
         self._index = 0
 
@@ -128,7 +129,7 @@ class PlaygroundScreen(Screen[None]):
         typed = get_typed(self.app.world)
         for box in playground.boxes:
             value = typed.get(f"{playground.key}-{box.key}", box.value)
-            field = PlainInput(value, id=f"play-box-{box.key}", max_length=400, compact=True)
+            field = PlainInput(value, id=f"play-box-{box.key}", max_length=400, is_in_form=True, compact=True)
             field.can_focus = not (self._is_puzzle and box.key in self._wanted.given)
             field.set_class(not field.can_focus, "-given")
             await boxes.mount(Horizontal(Label(box.label, markup=False), field, classes="play-row"))
@@ -162,7 +163,17 @@ class PlaygroundScreen(Screen[None]):
         get_typed(self.app.world).update(kept)
         return typed | {RULES: self._wanted.rules}
 
+    def _check_lengths(self) -> bool:
+        """Return whether all texts fit their fields, and say so if one doesn't."""
+        excess = next(filter(None, (field.excess for field in self.query(PlainInput))), "")
+        if excess or self._has_excess:
+            self._show_verdict(excess and f"✗ {excess}")
+        self._has_excess = bool(excess)
+        return not excess
+
     def _compute(self) -> None:
+        if not self._check_lengths():
+            return
         lines, figures = build_output(self._playground, self._get_values())
         answer = self.query_one("#play-answer", Static)
         answer.update(build_answer(lines))
@@ -191,6 +202,8 @@ class PlaygroundScreen(Screen[None]):
         if message.input.id != "play-box-reply":
             self.focus_next()
             return
+        if not self._check_lengths():
+            return
         self.app.clear_notifications()
         try:
             self._wanted.submit(self._get_values())
@@ -218,6 +231,8 @@ class PlaygroundScreen(Screen[None]):
 
     def _check(self) -> None:
         """Submit the fields as the answer to a puzzle, and return to the lesson if they solve it."""
+        if not self._check_lengths():
+            return
         try:
             self._wanted.submit(self._get_values())
         except Refused as problem:
@@ -231,6 +246,8 @@ class PlaygroundScreen(Screen[None]):
         verdict.display = bool(text)
 
     def _act(self, key: str) -> None:
+        if not self._check_lengths():
+            return
         if key == "check":
             self._check()
             return

@@ -45,9 +45,9 @@ class OptionsForm(Form):
         options.set_options(Content.assemble(option, gap) for option in self._options)
         options.action_first()
 
-    def show_message(self, text: str, *, is_good: bool = False, field: Field | None = None) -> None:
+    def show_message(self, text: str, *, is_good: bool = False) -> None:
         """Show why the choice was refused. Otherwise the foot stays hidden, since it has no buttons."""
-        super().show_message(text, is_good=is_good, field=field)
+        super().show_message(text, is_good=is_good)
         self.query_one("_Foot").display = bool(text)
 
     @on(OptionList.OptionSelected)

@@ -5,10 +5,10 @@ from functools import partial
 from typing import Final
 
 from rich.cells import cell_len
-from textual import on
+from textual import events, on
 from textual.content import Content
 from textual.timer import Timer
-from textual.widgets import Input, OptionList, Static
+from textual.widgets import Input, OptionList
 from textual.widgets.option_list import Option
 
 from app.base.models import Choice
@@ -17,8 +17,10 @@ from app.base.storage.import_export import propose_path, write_text
 from app.base.text import clean, fit
 from app.terminal.shell.clipboard import ASKED
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
+from app.terminal.widgets.description import Description
 from app.terminal.widgets.filtering_list import NOTHING_FOUND
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.modal import fit_width
 from app.terminal.widgets.plain_input import PlainArea, PlainInput
 from chain.errors import ChainroomError, describe_error
 from chain.wallet.secret import Secret
@@ -92,7 +94,7 @@ class ChoiceDialog(Dialog):
         self._current = current
         self._preview = preview
         self._list = OptionList(compact=True, classes="entry")
-        self._in_full = Static(markup=False, classes="in-full")
+        self._in_full = Description(classes="in-full")
         self._rest: Timer | None = None
         """Starts the preview."""
         self.moved_in: OptionList | None = None
@@ -105,7 +107,7 @@ class ChoiceDialog(Dialog):
     def note_dropped(self, message: str) -> bool:
         """Say it below the list. A notice would move the lines that the user is aiming at."""
         if self._in_full.display:
-            self._in_full.update(message)
+            self._in_full.show(message)
         return self._in_full.display or super().note_dropped(message)
 
     def list_keys(self) -> list[tuple[str, str]]:
@@ -115,16 +117,20 @@ class ChoiceDialog(Dialog):
 
     def on_mount(self) -> None:
         """Highlight the current value."""
-        room = min(WIDTH, self.app.size.width) - 8
+        self._make_room_for_description()
+        # The field must stay where it is while the list shrinks.
+        self._list.styles.height = max(1, len(self._choices)) * (2 if self.app.get_gap() else 1)
+        self.show_choices(self._choices, self._current)
+        super().on_mount()
+
+    @on(events.Resize)
+    def _make_room_for_description(self) -> None:
+        room = fit_width(WIDTH, self.app.size.width) - 8
         title_cells = _measure_titles(self._choices)
         self._in_full.display = any(
             choice.detail or cell_len(choice.title) > title_cells or cell_len(choice.note) > room - title_cells
             for choice in self._choices
         )
-        # The field must stay where it is while the list shrinks.
-        self._list.styles.height = max(1, len(self._choices)) * (2 if self.app.get_gap() else 1)
-        self.show_choices(self._choices, self._current)
-        super().on_mount()
 
     def show_choices(self, choices: Sequence[Choice], current: str) -> None:
         """List all of these choices, and highlight the one with a key."""
@@ -138,7 +144,7 @@ class ChoiceDialog(Dialog):
 
     def _show(self, text: str) -> None:
         """List the choices that match a text."""
-        self._in_full.update("")
+        self._in_full.show("")
         found = self.find(text) or [Choice("", NOTHING_FOUND)]
         gap = self.app.get_gap()
         title_cells = _measure_titles(found)
@@ -151,7 +157,7 @@ class ChoiceDialog(Dialog):
         self._list.set_options(options)
         best = found[0]
         if text.strip() and best.key and not best.is_possible:  # enter must not choose another line instead
-            self._in_full.update(clean(f"{best.title}: {best.note}", 400))
+            self._in_full.show(f"{best.title}: {best.note}")
         else:
             self._list.action_first()
 
@@ -190,7 +196,7 @@ class ChoiceDialog(Dialog):
         if self._list.highlighted is None:
             return  # the list has changed since
         chosen = next((choice for choice in self._found if choice.key and choice.key == message.option_id), None)
-        self._in_full.update("" if chosen is None else clean(self.describe(chosen), 400))
+        self._in_full.show("" if chosen is None else self.describe(chosen))
         if self._preview is not None and chosen is not None:
             if self._rest is not None:
                 self._rest.stop()

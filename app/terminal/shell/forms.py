@@ -22,7 +22,7 @@ from textual.widgets import Button, Input, Label, Select, Static, TextArea
 
 from app.base.commands import COMMANDS, GLOBAL, MENU, get_command, get_key
 from app.base.text import clean, list_offers
-from app.run.advice import explain_beside_field, explain_mistake
+from app.run.advice import explain_mistake
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.shell.presses import MOMENT_S, is_unread, read_time_s
 from app.terminal.shell.program import Program
@@ -71,7 +71,7 @@ class SecretInput(PlainInput):
 
 
 class Field(Horizontal):
-    """A line of a form: label, input or selection, and an optional note."""
+    """A line of a form: a label, and an input or a selection."""
 
     def __init__(
         self,
@@ -83,7 +83,6 @@ class Field(Horizontal):
         *,
         is_optional: bool = False,
         choices: Sequence[tuple[str, str]] = (),
-        note: str = "",
         check: Act | None = None,
         **options: Any,
     ) -> None:
@@ -93,7 +92,7 @@ class Field(Horizontal):
         """
         super().__init__(name=name)
         self.label = label
-        self.note = note
+        self.caption = Label(Content(label))
         self.check = check
         self.is_optional = is_optional
         options = {"id": name.replace(".", "-"), "classes": "entry", "compact": True, **options}
@@ -103,15 +102,18 @@ class Field(Horizontal):
         elif is_secret:
             self.control = SecretInput(placeholder=hint, **options)
         else:
-            self.control = PlainInput(value, placeholder=hint, **options)
+            self.control = PlainInput(value, placeholder=hint, is_in_form=True, **options)
 
     def compose(self) -> ComposeResult:
-        """Yield label, control and note."""
+        """Yield label and control."""
         if self.label:
-            yield Label(Content(self.label))
+            yield self.caption
         yield self.control
-        if self.note:
-            yield Static(self.note, classes="note", markup=False)
+
+    @property
+    def excess(self) -> str:
+        """What to say if its text is too long; otherwise empty."""
+        return self.control.excess if isinstance(self.control, PlainInput) else ""
 
     def read(self) -> str | Secret[str]:
         """Return the field's value."""
@@ -142,7 +144,7 @@ class Form(VerticalScroll, can_focus=False):
     """Whether an action is running. Enter and escape are ignored meanwhile."""
     DEFAULT_CSS = """
     Form {
-        width: 76; max-width: 100%; height: auto; max-height: 100%; padding: 0 2; scrollbar-size-vertical: 1;
+        width: 76; height: auto; max-height: 100%; padding: 0 2; scrollbar-size-vertical: 1;
         background: $surface; border: round $primary; border-title-color: $primary; border-title-style: bold;
         border-subtitle-color: $muted;
     }
@@ -171,8 +173,6 @@ class Form(VerticalScroll, can_focus=False):
     Field Label { width: 20; color: $muted; }
     Field Select { width: 1fr; }
     Field SelectCurrent Static#label { height: 1; text-wrap: nowrap; text-overflow: ellipsis; }
-    Field .note { width: 2fr; padding: 0 1 0 2; color: $muted; }
-    Field .note.-wrong { color: $error; }
     """
 
     def __init__(
@@ -205,6 +205,7 @@ class Form(VerticalScroll, can_focus=False):
         self.is_private = is_private
         self.result = result
         self.last = last
+        self.foot = _Foot()
         self.main = FormButton(button, act, key, variant=variant)
         self.buttons = (*others, self.main) if button else tuple(others)
 
@@ -213,8 +214,8 @@ class Form(VerticalScroll, can_focus=False):
         if self.lead:
             yield Static(self.lead, classes="lead", markup=False)
         yield from self.fields
-        with _Foot() as foot:
-            foot.display = bool(self.buttons)
+        with self.foot:
+            self.foot.display = bool(self.buttons)
             yield from self.last
             yield Static(classes="message", markup=False)
             with Horizontal(classes="buttons"):
@@ -227,16 +228,15 @@ class Form(VerticalScroll, can_focus=False):
         candidates = [*named, *entries, self.main]
         candidates[0].focus()
 
-    def show_message(self, text: str, *, is_good: bool = False, field: Field | None = None) -> None:
-        """Show a plain-text message: in the field's note if it has one, otherwise above the buttons."""
-        if field is not None and field.note:
-            line = field.query_one(".note", Static)
-            line.set_class(bool(text), "-wrong")
-            line.update(clean(text or field.note, 300))
-        else:
-            line = self.query_one(".message", Static)
-            line.set_class(is_good, "-good")
-            line.update(clean(text, 400))
+    def show_message(self, text: str, *, is_good: bool = False) -> None:
+        """Show a plain-text message above the buttons."""
+        line = self.query_one(".message", Static)
+        line.set_class(is_good, "-good")
+        line.update(clean(text, 400))
+
+    def show_problem(self, field: Field, error: ChainroomError | None) -> None:
+        """Show what is wrong with a field's input, or that nothing is."""
+        self.show_message("" if error is None else f"✖ {explain_mistake(error)}")
 
     def read(self) -> Values:
         """Return all input by field name."""
@@ -246,13 +246,14 @@ class Form(VerticalScroll, can_focus=False):
     def _check(self, field: Field) -> bool:
         """Validate a field and show its error, if any. Return whether it is valid."""
         try:
+            if field.excess:
+                raise Refused(field.excess)
             if field.check is not None:
                 field.check(self.read())
         except ChainroomError as error:
-            problem = explain_beside_field(error) if field.note else explain_mistake(error)
-            self.show_message(f"✖ {problem}", field=field)
+            self.show_problem(field, error)
             return False
-        self.show_message("", field=field)
+        self.show_problem(field, None)
         return True
 
     @on(Input.Changed)
@@ -266,7 +267,7 @@ class Form(VerticalScroll, can_focus=False):
                 if secret.check is None or not isinstance(secret.control, SecretInput) or not secret.control.value:
                     continue
                 if before.startswith(secret.control.value):  # the same again, as far as it has been typed
-                    self.show_message("", field=secret)
+                    self.show_problem(secret, None)
                 elif not self._check(secret):
                     break
                 before = secret.control.value
@@ -303,7 +304,7 @@ class Form(VerticalScroll, can_focus=False):
             self.do(self.main.act, is_all=True)
         else:
             wrong.control.focus()
-            if isinstance(wrong.control, Input):
+            if isinstance(wrong.control, Input) and not wrong.excess:
                 wrong.control.select_all()  # so that typing replaces the invalid value, even if it is hidden
 
     def do(self, act: Act, *, is_all: bool = False) -> None:
@@ -311,7 +312,11 @@ class Form(VerticalScroll, can_focus=False):
 
         ``is_all`` marks the form's main action: secrets are cleared, and the dialog closes even without a result.
         """
-        if not self.is_busy:
+        overfilled = next((field for field in self.query(Field) if field.excess), None)
+        if overfilled is not None:
+            self._check(overfilled)
+            overfilled.control.focus()
+        elif not self.is_busy:
             self.is_busy = True  # now, since a second enter may be handled before the worker starts
             self._do(act, is_all)
 

@@ -15,7 +15,7 @@ from app.base.text import wrap
 from app.terminal.shell.program import Program
 from app.terminal.widgets.internals import get_border_title, list_bindings
 from app.terminal.widgets.keys import bind, build_way_back, link_keys
-from app.terminal.widgets.modal import Modal
+from app.terminal.widgets.modal import Modal, fit_width
 
 _WRITTEN_OUT = {"enter": "enter", "pageup": "page up", "pagedown": "page down"}
 KEY_CELLS = 12
@@ -75,7 +75,7 @@ class HelpScreen(Modal[None]):
     DEFAULT_CSS = """
     HelpScreen { align: center middle; }
     HelpScreen > VerticalScroll {
-        width: 84; max-width: 96%; height: auto; max-height: 92%; background: $surface; padding: 1 2;
+        width: 84; height: auto; max-height: 92%; background: $surface; padding: 1 2;
         border: round $primary; border-title-color: $primary; border-title-style: bold; border-subtitle-color: $muted;
     }
     HelpScreen Static { height: auto; margin: 0 1 1 0; }
@@ -101,7 +101,7 @@ class HelpScreen(Modal[None]):
                 "↑ ↓ scroll · esc close"
             )
             for title, about, rows in build_sections(self._about):
-                yield Static(build_section(title, about, rows, min(74, self.app.size.width * 96 // 100 - 10)))
+                yield Static(build_section(title, about, rows, fit_width(84, self.app.size.width) - 10))
 
 
 Rows = list[tuple[str, str]]

@@ -13,13 +13,14 @@ from textual.app import ComposeResult
 from textual.containers import Vertical
 from textual.content import Content
 from textual.geometry import Offset
-from textual.widgets import Input, OptionList, Static
+from textual.widgets import Input, OptionList
 from textual.widgets.option_list import Option
 
 from app.base.commands import format_key
 from app.base.search import Terms, search
 from app.base.text import clean
 from app.terminal.shell.synonyms import SYNONYMS
+from app.terminal.widgets.description import Description
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.plain_input import PlainInput
@@ -104,6 +105,7 @@ class MenuScreen(Modal[Act]):
         color: $block-cursor-foreground; background: $block-cursor-background; text-style: $block-cursor-text-style;
     }
     MenuScreen #about { height: 4; border-top: solid $line; color: $muted; }
+    MenuScreen #about.-obstacle { color: $warning; }
     """
     BINDINGS = [
         bind("escape", "back", "menu.back", "Clear the search, leave the group, or close the menu"),
@@ -116,7 +118,7 @@ class MenuScreen(Modal[Act]):
 
     field = getters.query_one(Input)
     options = getters.query_one(OptionList)
-    about = getters.query_one("#about", Static)
+    about = getters.query_one(Description)
 
     def __init__(
         self,
@@ -150,7 +152,7 @@ class MenuScreen(Modal[Act]):
             options = OptionList(compact=True)
             options.can_focus = False
             yield options
-            yield Static(id="about")
+            yield Description(id="about")
 
     def on_mount(self) -> None:
         """List the entries."""
@@ -162,8 +164,8 @@ class MenuScreen(Modal[Act]):
 
     def note_dropped(self, message: str) -> bool:
         """Say it in place of the explanation."""
-        for line in self.query("#about").results(Static):
-            line.update(message)
+        for line in self.query(Description):
+            line.show(message)
         return True
 
     # Showing ---------------------------------------------------------------------------------------------------------
@@ -184,9 +186,10 @@ class MenuScreen(Modal[Act]):
             Option(_build_line(entry, digits.get(row, " ")) + gap, disabled=not (entry.act or entry.group))
             for row, entry in enumerate(self.entries)
         )
-        self.about.update("" if self.entries else NOTHING_FOUND)
+        self.about.remove_class("-obstacle")
+        self.about.show("" if self.entries else NOTHING_FOUND)
         self.options.action_first()
-        self._fit(2 if gap else 1)
+        self._fit()
 
     def _find(self, text: str) -> list[MenuEntry]:
         """Search the commands and the offers. Only its whole title finds a group, or it would hide its commands."""
@@ -195,9 +198,11 @@ class MenuScreen(Modal[Act]):
         named = [group for group in groups if group.title.casefold() == text.casefold()]
         return [*named, *find_entries([self._menu, *offers], text)]
 
-    def _fit(self, entry_rows: int) -> None:
+    @on(events.Resize)
+    def _fit(self) -> None:
         """Keep near the pointer. Only a long group moves the box, so the search field stays in place while typing."""
         window = self.app.size
+        entry_rows = 2 if self.app.has_class("-touched") else 1
         width = min(window.width, WIDTH)
         height = min(window.height, len(self._trail[-1].group) * entry_rows + FRAME_ROWS)
         corner = Offset((window.width - width) // 2, (window.height - height) // 2)
@@ -214,12 +219,13 @@ class MenuScreen(Modal[Act]):
         if self.options.highlighted is None:
             return
         entry = self.entries[self.options.highlighted]
+        self.about.set_class(bool(entry.obstacle), "-obstacle")
         if entry.obstacle:
-            self.about.update(Content.styled(f"Not now. {entry.obstacle}", "$warning"))
+            self.about.show(f"Not now. {entry.obstacle}")
         elif entry.key:
-            self.about.update(f"{entry.help}\nWithout the menu: {format_key(entry.key)}")
+            self.about.show(entry.help, f"Without the menu: {format_key(entry.key)}")
         else:
-            self.about.update(entry.help)
+            self.about.show(*entry.help.split("\n"))
 
     # Choosing --------------------------------------------------------------------------------------------------------
 

@@ -4,9 +4,9 @@ The current run continues until the new one starts, and is saved then.
 """
 
 import re
-from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
+from itertools import groupby
 from typing import Final
 
 from msgspec.structs import replace
@@ -21,9 +21,11 @@ from app.run.saves.starting import (
     Source,
     find_description,
     list_offered_scenarios,
+    list_scenario_titles,
     read_shipped_scenario,
 )
-from app.terminal.shell.forms import Dialog, Field, Form, Values
+from app.terminal.shell.forms import Dialog, Form, Values
+from app.terminal.timeline.parameter_form import Heading, ParameterField, ParameterForm
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.network.consensus import parse_hash_rate
 from chain.errors import ChainroomError, InvalidScenario
@@ -33,6 +35,7 @@ from chain.simulation.commands import RequestCoins
 DEFAULT: Final = "classroom"
 HASH_RATE: Final = "nodes.hash_rate_per_s"
 NODES: Final = "network.nodes"
+WIDTH: Final = 96
 
 
 class NewRunScreen(Dialog):
@@ -43,9 +46,8 @@ class NewRunScreen(Dialog):
     def __init__(self, protocol: str = "") -> None:
         """``protocol`` replaces that of the default scenario."""
         simulation = self.app.run_shown.simulation
-        self._library = list_offered_scenarios()
         running = simulation.scenario
-        if not isinstance(running, Scenario) or running.name not in self._library:
+        if not isinstance(running, Scenario) or running.name not in list_offered_scenarios():
             running = read_shipped_scenario(DEFAULT)
         self._scenario = _replace_protocol(read_shipped_scenario(DEFAULT_SCENARIO), protocol) if protocol else running
         super().__init__(self._build_form(str(simulation.seed)))
@@ -53,38 +55,20 @@ class NewRunScreen(Dialog):
     def _build_form(self, seed: str) -> Form:
         scenario = self._scenario
         protocol = str(get_consensus_parameters(scenario).protocol)
+        protocols = [(find_presentation(name).title, name) for name in rank_protocols()]
+        start = f"The nodes, people and rules to start from. On the command line, this one is called {scenario.name}."
         luck = "The seed controls all randomness: the same seed gives the same run."
-        fields = [
-            _build_field(
-                RunParameter(
-                    key="scenario",
-                    label="scenario",
-                    value=scenario.name,
-                    help=scenario.title,
-                    allowed="",
-                    choices=tuple(self._library),
-                )
-            ),
-            _build_field(
-                RunParameter(
-                    key="protocol",
-                    label="protocol",
-                    value=protocol,
-                    help=find_presentation(protocol).suits[1],
-                    allowed="",
-                    choices=tuple(rank_protocols()),
-                )
-            ),
-            Field("seed", "seed", seed, note=luck, check=lambda values: read_seed(values["seed"])),
-            *(
-                _build_field(parameter, partial(_check, scenario, parameter.key))
-                for parameter in list_parameters(scenario)
-            ),
+        presentation = find_presentation(protocol)
+        rows: list[ParameterField | Heading] = [
+            ParameterField("scenario", "scenario", scenario.name, start, choices=list_scenario_titles()),
+            ParameterField("protocol", "protocol", protocol, presentation.suits[1], choices=protocols),
+            ParameterField("seed", "seed", seed, luck, check=lambda values: read_seed(values["seed"])),
         ]
+        for is_own, parameters in groupby(list_parameters(scenario), lambda found: found.key.startswith("consensus.")):
+            rows.append(Heading(presentation.title if is_own else "Network"))
+            rows += [_build_field(scenario, parameter) for parameter in parameters]
         lead = find_description(scenario) or scenario.title
-        return Form(
-            title="New run", lead=lead, fields=fields, button="Begin", act=self._begin_run, key="ctrl+s", width=104
-        )
+        return ParameterForm("New run", lead, rows, button="Begin", act=self._begin_run, key="ctrl+s", width=WIDTH)
 
     @on(Select.Changed, "#scenario, #protocol")
     async def on_chosen(self, event: Select.Changed) -> None:
@@ -109,6 +93,11 @@ class NewRunScreen(Dialog):
         with suppress(ChainroomError):  # an invalid value is not kept
             self._scenario = build_scenario(self._scenario, {key: values[key] for key in common})
         await self.show(self._build_form(values["seed"]), instead=True, focus=str(event.select.id))
+
+    def on_descendant_focus(self) -> None:
+        """Show the field's help."""
+        assert isinstance(self.form, ParameterForm)
+        self.form.explain_focus()
 
     @on(Input.Changed)
     def on_typed(self) -> None:
@@ -165,13 +154,12 @@ def _show(parameter: RunParameter) -> str:
     return parameter.value.removesuffix(units.get(unit, "")) + unit
 
 
-def _build_field(parameter: RunParameter, check: Callable[[Values], None] | None = None) -> Field:
-    choices = [(choice, choice) for choice in parameter.choices]
-    return Field(
+def _build_field(scenario: Scenario, parameter: RunParameter) -> ParameterField:
+    return ParameterField(
         parameter.key,
         parameter.label,
         _show(parameter),
-        note=parameter.help or parameter.allowed,
-        choices=choices,
-        check=check,
+        parameter.help or parameter.allowed,
+        choices=[(choice, choice) for choice in parameter.choices],
+        check=partial(_check, scenario, parameter.key),
     )

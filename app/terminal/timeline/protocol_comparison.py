@@ -7,7 +7,7 @@ from textual.content import Content
 from textual.widgets import Static
 
 from app.run.protocols.presentation import find_presentation
-from app.terminal.shell.forms import Dialog, Field, Form, FormButton
+from app.terminal.shell.forms import Dialog, Form, FormButton
 from app.terminal.shell.program import Program
 from app.terminal.timeline.race_picture import RacePicture
 from app.terminal.widgets.buttons import ENTER, write_label
@@ -86,10 +86,10 @@ class RaceForm(Form):
         self._show_heat()
         self.app.show_hints()
 
-    def show_message(self, text: str, *, is_good: bool = False, field: Field | None = None) -> None:
+    def show_message(self, text: str, *, is_good: bool = False) -> None:
         """Take a row from the picture only for a message."""
         self.query_one(".message").display = bool(text)
-        super().show_message(text, is_good=is_good, field=field)
+        super().show_message(text, is_good=is_good)
 
 
 class RaceDialog(Dialog):

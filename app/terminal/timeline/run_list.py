@@ -38,6 +38,7 @@ from app.terminal.timeline.open_futures import FUTURE, compare_future, go_to_fut
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.buttons import ENTER
+from app.terminal.widgets.modal import fit_width
 from app.timeline.left_recording import PRESENT_KEY
 from chain.errors import ChainroomError
 
@@ -173,7 +174,8 @@ class OpenDialog(ChoiceDialog):
 
     @on(events.Resize)
     def on_width_changed(self) -> None:
-        """Draw the trees again."""
+        """Fit the buttons and the trees again."""
+        self._fit_buttons()
         former = self._tree_lines
         self._tree_lines = self._draw_trees()
         if self._tree_lines != former and not self._is_searching:
@@ -183,6 +185,9 @@ class OpenDialog(ChoiceDialog):
     def on_run_highlighted(self) -> None:
         """Remove what was said about the line before, and show the buttons for this one."""
         self.form.show_message("")
+        self._fit_buttons()
+
+    def _fit_buttons(self) -> None:
         row = self._get_row()
         key, other = self._list_ways()
         self._compare.display = self._find_comparable() is not None
@@ -209,7 +214,7 @@ class OpenDialog(ChoiceDialog):
         return cells <= self._measure_room() + _LIST_FRAME_CELLS
 
     def _measure_room(self) -> int:
-        return min(WIDTH, self.app.size.width) - _FRAME_CELLS
+        return fit_width(WIDTH, self.app.size.width) - _FRAME_CELLS
 
     # Choosing --------------------------------------------------------------------------------------------------------
 

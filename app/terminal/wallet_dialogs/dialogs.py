@@ -29,6 +29,7 @@ from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
+from app.terminal.widgets.modal import fit_width
 from app.views.wallet.address_book import AddressBook, Contact, NameTaken, find_free_label
 from app.views.wallet.payments import Draft
 from app.views.wallet.wallet import Wallets, build_holder_elsewhere, get_kind
@@ -244,7 +245,7 @@ class ReviewDialog(Dialog):
         self._preview = preview or app.contract_lookup.preview(draft.account.address, draft.transaction)
         self._previewed = _get_preview_basis(app, draft)
         self._column_cells = _measure_lesson_column(app)
-        self._cells = min(REVIEW_CELLS, app.size.width - self._column_cells)
+        self._cells = fit_width(REVIEW_CELLS, app.size.width - self._column_cells)
         self._renewed_at: object = None
         self._outlook = app.payments.compute_outlook()
         self._lines = Lines(_build_draft_lines(app, draft, self._preview, self._outlook, self._cells))

@@ -21,7 +21,7 @@ class ExplanationModal(Modal[None]):
     DEFAULT_CSS = """
     ExplanationModal { align: center middle; }
     ExplanationModal > VerticalScroll {
-        width: 72; max-width: 94%; height: auto; max-height: 85%;
+        width: 72; height: auto; max-height: 85%;
         background: $surface; border: round $primary; border-title-color: $primary; border-title-style: bold;
         border-subtitle-color: $muted; padding: 1 2;
     }

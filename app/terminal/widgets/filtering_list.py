@@ -32,11 +32,14 @@ class FilteringList(OptionList):
         self.typed = text
         lines = self._unfiltered
         if text:
-            found = search(((line, Terms(str(line.prompt))) for line in lines), text)
+            found = search(((line, self._get_terms(line)) for line in lines), text)
             heading = Content.assemble(("search: ", "$muted"), (clean(text), "bold $accent"))
             lines = [Option(heading, disabled=True), *(found or [Option(NOTHING_FOUND, disabled=True)])]
         self.set_options(lines)
         self.action_first()
+
+    def _get_terms(self, line: Option) -> Terms:
+        return Terms(str(line.prompt))
 
     def _show_all(self) -> None:
         """Drop the filter, and keep the highlight on its line."""
@@ -71,6 +74,11 @@ class FilteringList(OptionList):
 class _Overlay(SelectOverlay, FilteringList):
     """The open list of a drop-down."""
 
+    def _get_terms(self, line: Option) -> Terms:
+        """Find a line by its value too, which is its name on the command line."""
+        title = str(line.prompt)
+        return Terms(title, str(self.query_ancestor(DropDown).values.get(title, "")))
+
 
 class DropDown(Select[Any]):
     """One of several values. Enter lists them, and typing lists those that match."""
@@ -80,6 +88,8 @@ class DropDown(Select[Any]):
     def __init__(self, choices: Any, value: object, **settings: Any) -> None:
         super().__init__(choices, value=value, allow_blank=False, **{"compact": True} | settings)
         self.add_class("typed")
+        self.values = {str(title): value for title, value in choices}
+        """The values by their titles."""
 
     def compose(self) -> ComposeResult:
         yield SelectCurrent(self.prompt)

@@ -1,6 +1,5 @@
 """Widgets that show the journey of a transaction: a rail of stages and a caption."""
 
-import re
 from dataclasses import dataclass
 from typing import Final
 
@@ -11,6 +10,7 @@ from app.base.glyphs import EIGHTHS, FINAL, PAYMENT
 from app.base.journey_models import Caption, Gauge, Heading, RailStop
 from app.base.text import clean, cut, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.description import fit_sentences
 from app.terminal.widgets.keys import bind
 
 # The rail ------------------------------------------------------------------------------------------------------------
@@ -124,7 +124,7 @@ class CaptionCard(CanvasWidget):
         room -= len(gauges)
         gaps = bool(gauges) + bool(prompt) + 1
         gap = int(room >= gaps and canvas.height >= _AIRY_ROWS)
-        lesson = _fit_sentences(caption.lesson, width, room - gap * gaps)
+        lesson = fit_sentences(caption.lesson, width, room - gap * gaps)
         canvas.put(2, 0, clean(caption.title, width), f"loud-{caption.tone}")
         y = _put_lines(canvas, 1, news, "text") + gap
         label_cells = max((cell_len(gauge.label) for gauge in gauges), default=0) + 2
@@ -158,13 +158,3 @@ def _put_lines(canvas: Canvas, y: int, lines: list[str], pen: str) -> int:
         canvas.put(2, y, line, pen)
         y += 1
     return y
-
-
-def _fit_sentences(text: str, width: int, rows: int) -> list[str]:
-    """Return the lines of as many whole sentences as fit. A question is not shown without its answer."""
-    sentences = re.split(r"(?<=[.!]) ", clean(text, 600))
-    for count in range(len(sentences), 0, -1):
-        lines = wrap(" ".join(sentences[:count]), width)
-        if len(lines) <= rows:
-            return lines
-    return []

@@ -1,11 +1,42 @@
-"""Base class of modal screens that return a result."""
+"""Base class of modal screens that return a result.
+
+Their box leaves a real margin or none, since a thin strip of the screen behind it shows only fragments.
+"""
 
 from math import inf
+from typing import Final
 
 from textual.await_complete import AwaitComplete
+from textual.geometry import Offset, Region, Size
+from textual.layout import DockArrangeResult, WidgetPlacement
 from textual.screen import ModalScreen, ScreenResultType
+from textual.widget import Widget
 
+from app.terminal.widgets.key_hints import KeyHints
 from app.terminal.widgets.phase import Phased
+
+MARGIN_COLUMNS: Final = 10
+MARGIN_ROWS: Final = 3
+"""The least that counts as a margin."""
+
+
+def fit_width(wanted: int, room: int) -> int:
+    """Return the width of a box: all of the room, unless that leaves a margin on both sides."""
+    return _fit_span(0, wanted, room, MARGIN_COLUMNS)[1]
+
+
+def _fit_span(start: int, length: int, room: int, margin: int) -> tuple[int, int]:
+    """Return the start and length of a box along one axis, so that each side has a margin or touches the edge."""
+    spare = room - length
+    if spare < 2 * margin:
+        return 0, room
+    if 0 < start < spare:
+        return min(max(start, margin), spare - margin), length
+    return min(max(start, 0), spare), length
+
+
+def _is_box(widget: Widget) -> bool:
+    return bool(widget.styles.border)  # notices, tooltips and the letters for jumping have none
 
 
 class Modal(Phased, ModalScreen[ScreenResultType]):
@@ -21,6 +52,29 @@ class Modal(Phased, ModalScreen[ScreenResultType]):
     """Whether there is nothing to type or select, so that enter only answers."""
     shown_s = -inf
     """When the screen, or its current step, appeared, on the clock of Textual's events."""
+
+    def arrange(self, size: Size, optimal: bool = False) -> DockArrangeResult:
+        """Lay out the box with its margins. The width is settled first, since the height follows from it."""
+        for box in filter(_is_box, self.children):
+            room = size.width - box.styles.margin.width
+            wanted = room if box.styles.width is None else int(box.styles.width.resolve(size, size))
+            box.styles.min_width = box.styles.max_width = fit_width(wanted, room)
+        arranged = super().arrange(size)
+        placements = [self._position(part, size) if _is_box(part.widget) else part for part in arranged.placements]
+        return DockArrangeResult(placements, arranged.widgets, arranged.scroll_spacing)
+
+    def _position(self, box: WidgetPlacement, window: Size) -> WidgetPlacement:
+        """Move or stretch a box. It covers the key line only if it needs every row."""
+        x, y, width, height = box.region.translate(box.offset)
+        rows = window.height if height >= window.height else window.height - self._count_key_rows()
+        x, width = _fit_span(x, width, window.width - box.margin.right, MARGIN_COLUMNS)
+        y, height = _fit_span(y, height, rows, MARGIN_ROWS)
+        return box._replace(region=Region(x, y, width, height), offset=Offset())
+
+    def _count_key_rows(self) -> int:
+        pages = [screen for screen in self.app.screen_stack if not screen.is_modal]
+        lines = (line for page in pages[-1:] for line in page.query_children(KeyHints))
+        return sum(line.outer_size.height for line in lines if line.display)
 
     def list_keys(self) -> list[tuple[str, str]]:
         """Return the keys for the key line, with what they do."""

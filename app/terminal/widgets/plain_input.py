@@ -46,15 +46,61 @@ class PlainInput(Input):
     BINDINGS = [SELECT_ALL, Binding("alt+delete", "delete_right_word", "Delete the next word", show=False)]
     DEFAULT_CSS = f"""
     PlainInput > .input--placeholder {{ text-style: italic; }}
+    PlainInput.-too-long {{ color: $error; }}
     PlainInput:focus {{ {FOCUSED_FIELD} }}
     """
 
-    def __init__(self, value: str = "", take_paste: Callable[[str], bool] | None = None, **options: Any) -> None:
-        """``take_paste`` may deal with a pasted text itself; it returns whether it did."""
+    def __init__(
+        self,
+        value: str = "",
+        take_paste: Callable[[str], bool] | None = None,
+        *,
+        max_length: int = 0,
+        is_in_form: bool = False,
+        **options: Any,
+    ) -> None:
+        """``take_paste`` may deal with a pasted text itself; it returns whether it did.
+
+        A text beyond ``max_length`` stays, so that it can be shortened, but enter doesn't submit it. A form says why in
+        its own line; elsewhere, a notice does.
+        """
+        self._limit = max_length  # before the value, whose watcher needs it
         super().__init__(value, **options)
+        self._is_in_form = is_in_form
         self._take_paste = take_paste
         self._is_entered = False
         """Whether the field has just got the focus."""
+
+    @property
+    def excess(self) -> str:
+        """A sentence that names the limit, if the user has entered too much; otherwise empty."""
+        if not self.has_class("-too-long"):
+            return ""
+        return f"This text is too long: it has {len(self.value)} characters, and the limit is {self._limit}."
+
+    def replace(self, text: str, start: int, end: int) -> None:
+        """Make an edit of the user's. Only these count against the limit, not what the program has filled in."""
+        length = len(self.value)
+        super().replace(text, start, end)
+        if 0 < self._limit < len(self.value) and len(self.value) > length and not self.excess:
+            self.add_class("-too-long")
+            self._show_excess()
+
+    def watch_value(self, value: str) -> None:
+        """Accept the text again once it fits."""
+        if len(value) <= self._limit:
+            self.remove_class("-too-long")
+
+    async def action_submit(self) -> None:
+        """Submit the text, if it fits."""
+        if self.excess:
+            self._show_excess()
+        else:
+            await super().action_submit()
+
+    def _show_excess(self) -> None:
+        if not self._is_in_form:
+            self.notify(self.excess, severity="warning", markup=False)
 
     def on_focus(self, _: events.Focus) -> None:
         self._is_entered = True

@@ -1,5 +1,6 @@
 """The form for a new run: fields are checked as the user types, each protocol has its own, and Begin opens the run."""
 
+import re
 from typing import Any
 
 import pytest
@@ -8,7 +9,9 @@ from textual.widgets import Select
 from app.run.new_run import build_scenario, list_parameters, read_helps, read_seed, set_protocol
 from app.run.saves.starting import read_shipped_scenario
 from app.terminal.main_screen import MainScreen
+from app.terminal.shell.forms import Field
 from app.terminal.timeline.new_run import NewRunScreen
+from app.terminal.timeline.parameter_form import ParameterField
 from chain.consensus.registry import PROTOCOLS
 from chain.consensus.tendermint import TendermintParameters
 from chain.errors import InvalidScenario
@@ -123,6 +126,52 @@ async def test_shows_an_error_at_its_field_and_focuses_it(start_still: Any) -> N
         field.value = "9s"
         await pilot.pause()
         assert "It must be" not in app.get_text()
+
+
+async def test_all_fields_of_proof_of_work_fit_the_smallest_window_above_the_key_line(start_still: Any) -> None:
+    async with start_still((80, 24), 5) as (app, pilot):
+        await pilot.press("N")
+        await app.wait_until(lambda: "scenario: " in app.get_text())
+        rows = app.get_text().splitlines()
+        for field in app.screen.form.query(Field):
+            assert rows[field.region.y].startswith(f"│  {field.label}  ")
+        assert "ctrl+s begin" in rows[23]
+
+
+@pytest.mark.parametrize("protocol", PROTOCOLS)
+async def test_every_field_is_in_view_with_its_whole_help_while_it_has_the_focus(
+    start_still: Any, protocol: str
+) -> None:
+    async with start_still((80, 24), 5) as (app, pilot):
+        await app.push_screen(NewRunScreen(protocol))
+        for field in app.screen.form.query(ParameterField):
+
+            def is_explained(field: ParameterField = field) -> bool:
+                words = " ".join(re.sub("[│▁-█]", " ", app.get_text()).split())
+                return f"│  {field.label}  " in app.get_text() and f"{field.label}: {field.about}" in words
+
+            await app.wait_until(is_explained)
+            await pilot.press("down")
+
+
+async def test_lists_show_titles_and_find_them_by_name(start_still: Any) -> None:
+    async with start_still((80, 24), 5) as (app, pilot):
+        await pilot.press("N", *"attack-access", "enter")
+        await app.wait_until(lambda: "called attack-access" in app.get_text())
+        assert "A purse that anyone can take" in app.get_text()
+        await pilot.press("down", *"proof-of-stake", "enter")
+        await app.wait_until(lambda: "─ Proof of Stake ─" in app.get_text() and " more ─" in app.get_text())
+
+
+async def test_an_invalid_field_stays_marked_when_the_focus_moves_on(start_still: Any) -> None:
+    async with start_still((80, 24), 5) as (app, pilot):
+        await pilot.press("N", "down", "down", "x")
+        await app.wait_until(lambda: "seed: ✖" in app.get_text())
+        await pilot.press("down")
+        await app.wait_until(lambda: "access: Whether" in app.get_text())
+        assert "✖ invalid" in app.get_text()
+        await pilot.press("ctrl+s")
+        await app.wait_until(lambda: "seed: ✖" in app.get_text())
 
 
 async def test_says_which_scenario_allows_fewer_nodes(start_still: Any) -> None:

@@ -31,7 +31,7 @@ class SearchScreen(Modal[None]):
     DEFAULT_CSS = """
     SearchScreen { align: center top; }
     SearchScreen > Vertical {
-        width: 96; max-width: 96%; height: 22; max-height: 80%; margin-top: 2; padding: 0 1;
+        width: 96; height: 22; max-height: 80%; margin-top: 2; padding: 0 1;
         background: $surface; border: round $primary; border-title-color: $primary; border-title-style: bold;
         border-subtitle-color: $muted;
     }

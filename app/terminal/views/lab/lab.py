@@ -249,7 +249,10 @@ class LabView(Panels, View):
         if self._worker is not None:
             return
         try:
-            until_us = read_span(self.query_one(Input).value)
+            field = self.query_one(PlainInput)
+            if field.excess:
+                raise ChainroomError(field.excess)
+            until_us = read_span(field.value)
             scenario = session.simulation.scenario
             if not isinstance(scenario, Scenario):
                 sentence = "This only works in a run that was started from a scenario."

@@ -226,8 +226,9 @@ class MempoolView(Panels, View):
     @on(Input.Changed)
     def on_tip_changed(self, message: Input.Changed) -> None:
         """Update the estimate for the typed tip."""
+        is_usable = message.value.strip() and not self.query_one(PlainInput).excess
         try:
-            self._tip = read_price(message.value, self.app.ledger) if message.value.strip() else None
+            self._tip = read_price(message.value, self.app.ledger) if is_usable else None
         except InvalidInput:
             self._tip = None
         self.app.show()

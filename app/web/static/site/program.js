@@ -127,6 +127,7 @@ export function ProgramPage(state) {
     h("p", { id: "spoken", class: "unseen", "aria-live": "polite" }),
     h("p", { id: "column", class: "unseen", "aria-live": "polite" }, program.lesson),
     h("p", { id: "slide-text", class: "unseen", "aria-live": "polite" }, program.slideText),
+    h("p", { id: "field-help", class: "unseen", "aria-live": "polite" }, program.fieldHelp),
     isOpen &&
       isLoading &&
       h("div", { id: "loading" }, Preparing(engine, program) || Loading({ ...engine, progress }, cancel)),

@@ -26,6 +26,7 @@ export const NEW_PROGRAM = {
   isPresenting: false,
   slide: "",
   slideText: "",
+  fieldHelp: "",
   height: 0,
   digest: "",
   lesson: "",

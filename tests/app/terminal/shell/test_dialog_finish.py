@@ -1,0 +1,108 @@
+"""What all dialogs share: their buttons, their margins, descriptions that end, and limits on length."""
+
+import re
+from pathlib import Path
+
+import pytest
+from textual.widgets import Input
+
+from app.terminal.widgets.buttons import KeyButton
+from app.terminal.widgets.description import Description
+from app.terminal.widgets.modal import MARGIN_COLUMNS, MARGIN_ROWS
+from tests.helpers.wallet_player import Player, play, play_with_coins
+
+LONG_CAPTION = "Watch the second miner closely. " * 7
+
+
+@pytest.mark.parametrize(("is_ascii", "label"), [(False, "[↵] Save"), (True, "[enter] Save")])
+async def test_a_button_writes_its_key_in_brackets(tmp_path: Path, is_ascii: bool, label: str) -> None:
+    async with play(tmp_path, (80, 24), ("network",), ascii_glyphs=is_ascii) as player:
+        await player.press("escape", "ctrl+s")
+        await player.see(label)
+        assert player.app.screen.query_one(KeyButton).region.height == 1
+
+
+async def test_a_forms_button_is_tall_for_touch(tmp_path: Path) -> None:
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        player.app.add_class("-touched")
+        await player.press("escape", "ctrl+s")
+        await player.see("[↵] Save")
+        assert player.app.screen.query_one(KeyButton).region.height == 3
+
+
+def find_slivers(player: Player) -> list[str]:
+    """Name the sides at which a thin strip of the screen behind shows. The key line is not one."""
+    window = player.app.size
+    (box,) = (child.region for child in player.app.screen.children if child.display and child.styles.border)
+    columns = {"left": box.x, "right": window.width - box.right}
+    rows = {"top": box.y, "bottom": window.height - 1 - box.bottom}
+    return [
+        *(side for side, gap in columns.items() if 0 < gap < MARGIN_COLUMNS),
+        *(side for side, gap in rows.items() if 0 < gap < MARGIN_ROWS),
+    ]
+
+
+@pytest.mark.parametrize("key", ["ctrl+s", "N", "o", "M", "f1", "question_mark", "slash"])
+async def test_a_dialog_has_a_real_margin_or_none_in_every_window(tmp_path: Path, key: str) -> None:
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        await player.press("escape", key)
+        await player.until(lambda: player.app.screen.is_modal)
+        for size in (80, 24), (120, 36), (70, 21), (200, 50), (90, 27):
+            await player.pilot.resize_terminal(*size)
+            await player.pause()
+            assert not find_slivers(player), player.text
+
+
+def read_description(player: Player) -> str:
+    region = player.app.screen.query_one(Description).content_region
+    rows = player.text.splitlines()[region.y : region.bottom]
+    return " ".join(" ".join(row[region.x : region.right] for row in rows).split())
+
+
+async def test_a_description_ends_at_a_sentence_or_with_an_ellipsis_in_every_window(tmp_path: Path) -> None:
+    async with play(tmp_path, (200, 50), ("network",)) as player:
+        await player.press("escape", "o", *"attack-oracle")
+        await player.until(lambda: read_description(player).startswith("attack-oracle"))
+        whole = read_description(player)
+        for width in 80, 60:
+            await player.pilot.resize_terminal(width, 24)
+            await player.until(lambda: read_description(player) != whole)
+            assert re.search("[.…]$", read_description(player))
+            assert whole.startswith(read_description(player).removesuffix("…"))
+        player.app.screen.query_one(Description).show("A sentence that goes on " * 20)
+        await player.until(lambda: re.search("(A|sentence|that|goes|on)…$", read_description(player)))
+
+
+async def test_a_long_paste_stays_and_no_button_submits_it_until_it_fits(tmp_path: Path) -> None:
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        await player.press("escape", "M", *"bookmark", "enter")
+        await player.see("what the audience reads")
+        dialog = player.app.screen
+        await player.type(LONG_CAPTION)
+        await player.see("224 characters, and the limit is 200")
+        await player.press("enter")
+        await player.click("Add another")
+        await player.click("[↵] Save")
+        await player.see("the limit is 200")
+        assert player.app.screen is dialog
+        assert dialog.query_one(Input).value == LONG_CAPTION
+        await player.press("end", *["backspace"] * 24)
+        await player.until(lambda: "the limit" not in player.text)
+        await player.press("enter")
+        await player.home_again()
+        assert [mark.name for mark in player.session.bookmarks] == [LONG_CAPTION[:200].strip()]
+
+
+async def test_a_long_paste_outside_a_form_stays_and_is_not_reviewed(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path, (120, 36)) as player:
+        await player.press("s")
+        await player.type("Omar")
+        await player.press("enter", "1")
+        memo = player.app.screen.query_one("#send-memo", Input)
+        await player.pilot.click(memo)
+        await player.type("m" * 403)
+        await player.see("403 characters, and the limit is 256")
+        await player.press("enter")
+        await player.click("Review and sign")
+        assert len(memo.value) == 403
+        assert not player.app.screen.is_modal
