@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from decimal import ROUND_CEILING, ROUND_FLOOR, Context, Decimal
 from typing import Final
 
-_SYMBOL: Final = r"[a-z]{0,2}[A-Z]{2}\w*"
-"""That of the coin or of a token."""
+_SYMBOL: Final = r"[a-z]{0,2}[A-Z]{2}\w*(?:[^\s\w.,…]\w+)?"
+"""That of the coin or of a token, with the tag that tells it from a look-alike."""
 _UNITS: Final = (
     "[µm]?s|min|h|d|(?:second|minute|hour|day|week|month|year)s?",
     "[kMGT]?B|bytes?|bits?|tx",
@@ -17,9 +17,9 @@ _UNITS: Final = (
 )
 _UNIT: Final = rf"(?:%|(?:{'|'.join(_UNITS)})(?![\w']))"
 SPACE_IN_NUMBER: Final = (
-    rf"(?:(?<=\d) (?=\d{{3}}(?!\d)|{_UNIT})"
-    r"|(?:(?<=\d min)|(?<=\d [hd])) (?=\d\d? (?:s|min|h)\b)"
-    r"|(?<=\d [kMG]) (?=gas\b))"
+    rf" (?:(?<=\d )(?=\d{{3}}(?!\d)|{_UNIT})"
+    r"|(?:(?<=\d min )|(?<=\d [hd] ))(?=\d\d? (?:s|min|h)\b)"
+    r"|(?<=\d [kMG] )(?=gas\b))"
 )
 """A space at which no line breaks: those in ``7 777.03 CR``, ``22 %`` and ``1 min 21 s``."""
 QUANTITY: Final = re.compile(

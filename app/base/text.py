@@ -21,8 +21,6 @@ Justify = Literal["left", "right", "center"]
 _DROPPED: Final = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 _SPACES: Final = frozenset("\t\n\r\x0b\x0c\x85\u2028\u2029\xa0\u202f")
 _INVISIBLE: Final = frozenset("\u115f\u1160\u3164\uffa0\u034f") | frozenset(chr(c) for c in range(0xFE00, 0xFE10))
-_PHRASE: Final = re.compile(rf"(?<!\S)\S+(?:{SPACE_IN_NUMBER}\S+)+")
-"""Words that belong on one line."""
 _LEAST_WORDS_CELLS: Final = 12
 """Room that the words before an amount need in order to say anything."""
 _GLUE: Final = "\u2007"
@@ -123,7 +121,8 @@ def fit(text: str, width: int, justify: Justify = "left") -> str:
 
 def wrap(text: str, width: int, **options: Any) -> list[str]:
     """Break ``text`` into lines, but no quantity that fits on one. In a tiny window, the width may be less than one."""
-    glued = _PHRASE.sub(lambda words: words[0].replace(" ", _GLUE) if len(words[0]) <= width else words[0], text)
+    words = re.sub(SPACE_IN_NUMBER, _GLUE, text).split(" ")
+    glued = " ".join([word if len(word) <= width else word.replace(_GLUE, " ") for word in words])
     return [line.replace(_GLUE, " ") for line in textwrap.TextWrapper(max(1, width), **options).wrap(glued)]
 
 

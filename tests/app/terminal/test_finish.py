@@ -6,6 +6,9 @@
 import os
 from pathlib import Path
 
+from textual.containers import Vertical
+from textual.widgets import Button, Static
+
 from app.run.contracts.calls import build_create
 from app.run.faults.healing import heal
 from app.terminal.main_screen import TABS
@@ -48,6 +51,7 @@ async def use_run(player: Player) -> None:
     await player.advance(60)
     await pay(player, STRANGER, "20")
     await player.advance(2)
+    await player.press("2", "left")  # the newest block is empty
 
 
 class Inspector:
@@ -109,3 +113,15 @@ async def test_no_number_is_cut_or_parted_from_its_unit_and_no_button_is_clipped
             await player.pilot.resize_terminal(*size)
             await inspector.visit_all()
     assert not inspector.flaws, "\n".join(f"{location}: {flaw}" for flaw, location in inspector.flaws.items())
+
+
+async def test_each_kind_of_flaw_is_found(stage) -> None:
+    button = Button("Review and sign")
+    button.styles.min_width = button.styles.width = 30
+    app = stage(Vertical(Static("You paid 2…"), Static("every 1 min\n21 s"), button))
+    async with app.run_test(size=(20, 8)):
+        assert sorted(iter_finish_flaws(app)) == [
+            "Static cuts a number: You paid 2…",
+            "Static parts a unit: '1 min\\n21 s'",
+            "the button “Review and sign” is clipped",
+        ]
