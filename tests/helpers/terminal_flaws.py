@@ -83,7 +83,7 @@ def iter_finish_flaws(app: App[Any]) -> Iterator[str]:
         name = type(widget).__name__
         lines = _read(strips, region.intersection(clip))
         if widget.children:
-            lines = lines[:1]  # the title in its frame
+            lines = lines[:1] if widget.border_title else []
         yield from (f"{name} cuts a number: {line}" for line in lines if CUT_NUMBER.search(line))
         if isinstance(widget, VirtualTable):
             rows = _read(strips, widget.content_region.intersection(clip))
