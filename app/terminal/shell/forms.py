@@ -17,6 +17,8 @@ from textual.actions import SkipAction
 from textual.app import ComposeResult
 from textual.containers import Horizontal, VerticalScroll
 from textual.content import Content
+from textual.geometry import Offset, Size
+from textual.layout import DockArrangeResult, WidgetPlacement
 from textual.widget import Widget
 from textual.widgets import Button, Input, Label, Select, Static, TextArea
 
@@ -130,6 +132,27 @@ class FormButton(KeyButton):
         self.act = act
 
 
+class _Buttons(Horizontal):
+    """A row of buttons. Those that don't fit go on in the next row."""
+
+    _room = 0
+
+    def arrange(self, size: Size, optimal: bool = False) -> DockArrangeResult:
+        """Keep the width for ``process_layout``."""
+        self._room = size.width
+        return super().arrange(size, optimal)
+
+    def process_layout(self, placements: list[WidgetPlacement]) -> list[WidgetPlacement]:
+        """Break the row."""
+        shift = Offset()
+        wrapped: list[WidgetPlacement] = []
+        for button in placements:
+            if wrapped and button.region.right + shift.x > self._room:
+                shift = Offset(placements[0].region.x - button.region.x, shift.y + button.region.height)
+            wrapped.append(button._replace(region=button.region.translate(shift)))
+        return wrapped
+
+
 class _Foot(FocusedLast):
     """The message and buttons, which stay in place when the fields scroll.
 
@@ -218,7 +241,7 @@ class Form(VerticalScroll, can_focus=False):
             self.foot.display = bool(self.buttons)
             yield from self.last
             yield Static(classes="message", markup=False)
-            with Horizontal(classes="buttons"):
+            with _Buttons(classes="buttons"):
                 yield from self.buttons
 
     def begin(self, name: str = "") -> None:

@@ -52,7 +52,6 @@ class ParameterForm(Form):
     ParameterForm { margin-bottom: 1; }
     ParameterForm > .lead { margin: 0; min-height: 3; }
     ParameterForm ParameterField { height: 1; margin-bottom: 0; }
-    ParameterForm ParameterField:focus-within Label { color: $foreground; text-style: bold; }
     ParameterForm ParameterField > .entry { max-width: 48; }
     ParameterForm .mark { width: 10; height: 1; padding-left: 1; }
     ParameterForm _Foot { border-top: solid $line; border-title-align: right; border-title-color: $muted; }

@@ -22,12 +22,7 @@ class ProposalDialog(Dialog):
     """Returns ``sign``, ``more``, ``file``, ``delete`` or ``send``; None if dismissed."""
 
     SIGN_KEY = "s"
-    HORIZONTAL_BREAKPOINTS = [(0, "-narrow"), (78, "-wide")]
-    """In a narrow window, the buttons need two rows."""
-    DEFAULT_CSS = """
-    ProposalDialog.-narrow Form .buttons { layout: grid; grid-size: 4; grid-rows: auto; }
-    ProposalDialog.-narrow Form .buttons Button { width: 1fr; }
-    """
+    DEFAULT_CSS = "ProposalDialog Form { padding: 0 1; }"  # so that the buttons fit a row of 80 columns
 
     def __init__(
         self, app: WalletProgram, proposal: MultisigProposal, names: Sequence[str], can_sign: bool, problem: str = ""

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 from textual.widgets import Input
 
+from app.terminal.shell.forms import Dialog, Form, FormButton
 from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.description import Description
 from app.terminal.widgets.modal import MARGIN_COLUMNS, MARGIN_ROWS
@@ -28,6 +29,13 @@ async def test_a_forms_button_is_tall_for_touch(tmp_path: Path) -> None:
         await player.press("escape", "ctrl+s")
         await player.see("[↵] Save")
         assert player.app.screen.query_one(KeyButton).region.height == 3
+
+
+async def test_buttons_that_do_not_fit_go_on_in_the_next_row(tmp_path: Path) -> None:
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        buttons = [FormButton(f"A long title {number}", lambda _: None, str(number)) for number in range(7)]
+        await player.app.push_screen(Dialog(Form("Many", "Choose one.", others=buttons)))
+        await player.see(*(f"[{number}] A long title {number}" for number in range(7)))
 
 
 def find_slivers(player: Player) -> list[str]:

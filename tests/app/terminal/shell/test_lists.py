@@ -46,11 +46,11 @@ async def test_a_short_list_filters_and_enter_takes_no_other_line_for_an_impossi
 async def test_drop_downs_and_answers_filter(start_still: Any) -> None:
     async with start_still((80, 24), seconds=0, views=("network",)) as (app, pilot):
         await pilot.press("N", "tab", *"rafx")
-        assert ("search: rafx" in app.get_text(), "tendermint" in app.get_text()) == (True, False)
+        assert ("search: rafx" in app.get_text(), "Tendermint" in app.get_text()) == (True, False)
         await pilot.press("x", "x", "enter")
         assert "Nothing found" in app.get_text()
         await pilot.press("escape")
-        assert "tendermint" in app.get_text()
+        assert "Tendermint" in app.get_text()
         await pilot.press(*"raft", "enter")
         assert app.screen.form.read()["protocol"] == "raft"
 
