@@ -85,7 +85,7 @@ def cut(text: str, width: int) -> str:
 def measure_kept(text: str, width: int) -> int:
     """Return how many cells ``cut`` keeps before the ellipsis. That never touches a number, which would look cut."""
     kept = set_cell_size(text, width - 1)
-    end = len(kept.rstrip())
+    end = len(kept.rstrip().removesuffix("…"))
     for quantity in QUANTITY.finditer(text):
         if quantity.start() >= end:
             break

@@ -114,6 +114,7 @@ def test_hashes_and_data_are_truncated_anywhere() -> None:
 
 def test_an_amount_matters_more_than_an_address() -> None:
     assert abridge("You paid cr1qe4jp…gpcf 20 CR. It is in block 7.", 25) == "You paid cr1qe4jp… 20 CR…"
+    assert abridge("You paid cr1qe4jp…gpcf 20 CR. It is in block 7.", 26) == "You paid cr1qe4jp… 20 CR…"
     assert abridge("You paid Omar 20 CR. It is in block 7.", 26) == "You paid Omar 20 CR. It i…"
 
 
