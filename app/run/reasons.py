@@ -132,6 +132,8 @@ class Turnout(Struct, frozen=True):
     needed: int
     is_even: bool
     """Whether all hold the same, so that they can be counted instead of weighed."""
+    holders_unheard: int = 0
+    """Those that run, but are not present: they keep silent, or their votes don't arrive."""
 
     @property
     def holders_needed(self) -> int:
@@ -140,7 +142,7 @@ class Turnout(Struct, frozen=True):
 
 
 class TooFewValidators(_Reason, frozen=True):
-    """So many validators or miners are switched off that the others can't go on, even if they are connected."""
+    """So many validators or miners are off or unheard that the others can't go on, even if they are connected."""
 
     rule = "consensus/finality"
     turnout: Turnout

@@ -18,13 +18,8 @@ from chain.consensus.validators import Holdings
 from chain.simulation.facts import is_never_final
 from chain.simulation.fault_base import read_span
 from chain.simulation.fault_kinds import ClockSkew
-from chain.simulation.halts import (
-    MIN_DELAY_US,
-    compute_sync_delay_us,
-    count_intervals_to_finality,
-    is_on_demand,
-    sum_synced_power,
-)
+from chain.simulation.halts import MIN_DELAY_US, compute_sync_delay_us, is_on_demand, sum_synced_power
+from chain.simulation.pauses import count_intervals_to_finality
 from chain.simulation.safety import list_conflicting_finals
 from chain.simulation.world import World
 from chain.units import SECOND

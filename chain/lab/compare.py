@@ -21,12 +21,10 @@ from chain.lab.attack_cost import compute_majority_cost, compute_nakamoto_coeffi
 from chain.lab.energy import MODELLED, get_network
 from chain.lab.fault_plan import FaultStep, apply_step, begins_fault
 from chain.scenario import Scenario, apply_settings, build
-from chain.simulation.halts import (
-    compute_judging_us,
-)
 from chain.simulation.joining import Joining
 from chain.simulation.report import compute_blocks, compute_energy_kwh, compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
+from chain.simulation.stalls import compute_judging_us
 from chain.units import NEVER, SECOND, Span, TimeUs
 
 SLICE_EVENTS = 2_000

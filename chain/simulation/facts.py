@@ -7,7 +7,7 @@ off the best chain     ``find_strays``: nodes that follow another branch; ``find
 finality               ``is_final``; reverted or conflicting final blocks: ``find_undone``, ``find_final_conflict``
 finality delay         ``compute_wait``: in time, blocks and epochs
 recovery               ``find_recovery``: all nodes are on the same branch again; ``find_resumption``: and it grows
-verdict on a run       in chain/simulation/safety.py and halts.py; its notes in thefts.py and waiting.py
+verdict on a run       in chain/simulation/safety.py, halts.py and stalls.py; notes in pauses.py, thefts.py, waiting.py
 fork, reorg            in chain/simulation/reorgs.py
 proposal or block      in chain/simulation/joining.py
 =====================  ==============================================================================================

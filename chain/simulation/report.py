@@ -15,12 +15,14 @@ from chain.simulation import commands as c
 from chain.simulation.command_base import get_node
 from chain.simulation.facts import compute_wait, find_resumption, find_split_off, is_never_final
 from chain.simulation.faults import ActiveFault
-from chain.simulation.halts import compute_sync_delay_us, list_gaps, list_halts, measure_finality_delays
+from chain.simulation.halts import Gap, compute_sync_delay_us, list_gaps, list_halts
 from chain.simulation.history import Record
 from chain.simulation.joining import Joining
+from chain.simulation.pauses import Pause, list_pauses
 from chain.simulation.reorgs import find_reorgs
 from chain.simulation.safety import count_lost_finals, counts_signers, list_conflicting_finals
 from chain.simulation.simulation import Simulation
+from chain.simulation.stalls import judge_pauses
 from chain.simulation.thefts import count_displaced, count_rewritten, list_abandoned, list_thefts
 from chain.simulation.waiting import list_passed_over
 from chain.simulation.world import World
@@ -73,8 +75,10 @@ def compute_verdict(world: World) -> dict[str, Any]:
     lost = count_lost_finals(world, path)
     is_guaranteed = world.consensus.rules.finality is not Finality.DEPTH
     gaps = list_gaps(world, canonical)
-    delays = measure_finality_delays(world, gaps)
-    halts = {"blocks": list_halts(world, gaps), "finality": delays.stalls}
+    block_halts = list_halts(world, gaps)
+    pauses = list_pauses(world)
+    delays = judge_pauses(world, pauses, path, block_halts)
+    halts = {"blocks": block_halts, "finality": delays.stalls}
     return {
         "conflicting_final_blocks": lost if is_guaranteed else 0,
         "lost_confirmed_blocks": 0 if is_guaranteed else lost,
@@ -84,21 +88,16 @@ def compute_verdict(world: World) -> dict[str, Any]:
         "finality_stuck_seconds": sum(gap.span_us for gap in halts["finality"]) / SECOND,
         "final_blocks": min(world.get_finalized().height, len(canonical)),
         "payments_not_final": _count_not_final(world, canonical),
-        "halts": [
-            {
-                "of": kind,
-                "from_seconds": gap.since_us / SECOND,
-                "seconds": gap.span_us / SECOND,
-                "is_ongoing": gap.is_ongoing,
-            }
-            for kind, periods in halts.items()
-            for gap in periods
-        ],
-        "notes": _compute_notes(world, path, delays.late_us),
+        "halts": [{"of": kind, **_write_period(gap)} for kind, periods in halts.items() for gap in periods],
+        "notes": _compute_notes(world, path, pauses, delays.late_us),
     }
 
 
-def _compute_notes(world: World, path: list[BlockRecord], late_us: int) -> dict[str, Any]:
+def _write_period(gap: Gap) -> dict[str, Any]:
+    return {"from_seconds": gap.since_us / SECOND, "seconds": gap.span_us / SECOND, "is_ongoing": gap.is_ongoing}
+
+
+def _compute_notes(world: World, path: list[BlockRecord], pauses: list[Pause], late_us: int) -> dict[str, Any]:
     """Return the facts that qualify a verdict, without making the run a failure."""
     thefts = list_thefts(world)
     abandoned = list_abandoned(world, path)
@@ -122,6 +121,11 @@ def _compute_notes(world: World, path: list[BlockRecord], late_us: int) -> dict[
         "waiting_payments": len(waiting),
         "longest_wait_seconds": (world.now_us - waiting[0].submitted_us) / SECOND if waiting else 0.0,
         "late_finality_seconds": late_us / SECOND,
+        "finality_pauses": [
+            {**_write_period(pause.gap), "usual_seconds": pause.pace.usual_us / SECOND, "is_first": pause.is_first}
+            for pause in pauses
+            if pause.is_long
+        ],
     }
 
 

@@ -103,16 +103,23 @@ def describe_turnout(turnout: Turnout) -> str:
     """Return how many are missing, and how many are needed: ``6 of 12 validators are off, and 9 must vote.``"""
     holders = name_holders(turnout)
     if not turnout.holders_present:
-        return f"No {holders} are running."
+        return f"No {holders} are {'being heard' if turnout.holders_unheard else 'running'}."
     off = turnout.holders - turnout.holders_present
     needed = f", and {describe_quorum(turnout)}" if turnout.needed > 1 else ""
     if not off:
         running = plural(turnout.holders, f"{holders.removesuffix('s')} is", f"{holders} are")
         return f"{running} running{needed}."
-    absent = f"{off} of {turnout.holders} {holders} {'is' if off == 1 else 'are'} off"
+    absent = f"{off} of {turnout.holders} {holders} {'is' if off == 1 else 'are'} {_name_absence(turnout)}"
     if turnout.is_even and needed:
         return f"{absent}{needed}."
     return f"{absent}. The others hold {format_present(turnout)}{needed}."
+
+
+def _name_absence(turnout: Turnout) -> str:
+    if not turnout.holders_unheard:
+        return "off"
+    are_all_running = turnout.holders_present + turnout.holders_unheard == turnout.holders
+    return "not being heard" if are_all_running else "off or not being heard"
 
 
 def name_holders(turnout: Turnout) -> str:

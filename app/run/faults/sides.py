@@ -11,20 +11,21 @@ from app.run.blocks.heads import get_canonical, get_node_head
 from app.run.faults.liveness import Liveness, get_groups, get_interval_us
 from app.run.reasons import Turnout
 from chain.access import Right
-from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.delegated_proof_of_stake import DelegatedRules
-from chain.consensus.gasper import GasperRules
 from chain.consensus.mining import HashingRules
 from chain.consensus.proof_of_authority import CliqueState
 from chain.consensus.snowman import SnowmanRules
 from chain.network.topology import IntArray
 from chain.simulation import commands as c
-from chain.simulation.collusion_attack import SharedKeys, assign_keys, list_voters
+from chain.simulation.collusion_attack import SharedKeys, assign_keys
 from chain.simulation.faults import foresee_groups
-from chain.simulation.halts import HALTED_INTERVALS, find_shared_keys
+from chain.simulation.halts import HALTED_INTERVALS, get_turn_us
+from chain.simulation.joining import is_voted
+from chain.simulation.misbehaviour import find_shared_keys
+from chain.simulation.pauses import is_paused
+from chain.simulation.votes import find_undelivered
 from chain.simulation.world import World
-from chain.units import TimeUs
+from chain.units import NodeId, TimeUs
 
 Course = Literal[
     "finalising", "mining", "manual", "unfinal", "running out", "waiting", "marginal", "late", "overdue", "unknown"
@@ -38,16 +39,13 @@ unfinal        It makes blocks, but lacks the quorum that makes them final.
 running out    It lacks the quorum, and makes blocks only until each of its signers has had a turn.
 waiting        It lacks the quorum, or has no validator at all, so it decides on no block.
 marginal       It has the quorum, but so narrowly that its random polls seldom succeed often enough.
-late           It has the quorum and makes blocks, but finality is overdue.
+late           It has the quorum and makes blocks, but finality is in a long pause.
 overdue        It has the quorum, but its blocks are overdue.
 unknown        The protocol declares no quorum.
 =============  =======================================================================================
 """
 GOING: Final[tuple[Course, ...]] = ("finalising", "mining", "manual", "unknown")
 """The courses in which nothing is known to be held up."""
-FINAL_ROUNDS: Final = 2
-FINAL_EPOCHS: Final = 4
-"""Rounds of turns, or epochs, within which a block is final if the quorum takes part."""
 _FORESEEABLE: Final = (c.Partition, c.Eclipse, c.Stop, c.Collude)
 """Faults that decide at once who reaches whom."""
 
@@ -57,7 +55,7 @@ class Side(NamedTuple):
 
     nodes: tuple[int, ...]
     voters: tuple[int, ...]
-    """The validators or miners that count here. This includes colluders for whom one of the nodes signs."""
+    """The validators or miners that count here: not those that go unheard, but the colluders for whom a node signs."""
     holdings: Mapping[int, int]
     """What all of them hold, present or not, by node."""
     turnout: Turnout
@@ -101,36 +99,51 @@ def _build_sides(world: World, at_us: TimeUs, online: list[int], groups: IntArra
     for nodes in members.values():
         head, final = _find_blocks(world, at_us, nodes)
         if head.index not in weighings:
-            weighings[head.index] = Liveness(world, at_us, head)
+            weighings[head.index] = Liveness(world, at_us, head, shared)
         liveness = weighings[head.index]
-        voters = [node for node in list_voters(nodes, shared) if node in liveness.holdings]
-        side = Side(
-            nodes=tuple(nodes),
-            voters=tuple(voters),
-            holdings=liveness.holdings,
-            turnout=liveness.count(voters),
-            head=head,
-            final=final,
-            course="unknown",
-        )
-        sides.append(side._replace(course=_find_course(world, at_us, side)))
+        side = _weigh(world, at_us, nodes, final, liveness)
+        if side.course == "overdue" and is_voted(world):  # a halted chain can't show whose votes are missing
+            liveness.leave_out(find_undelivered(world, nodes, at_us))
+            side = _weigh(world, at_us, nodes, final, liveness)
+        sides.append(side)
     return sorted(sides, key=lambda side: -side.turnout.present / max(1, side.turnout.total))
 
 
+def _weigh(world: World, at_us: TimeUs, nodes: Sequence[int], final: BlockRecord, liveness: Liveness) -> Side:
+    side = Side(
+        nodes=tuple(nodes),
+        voters=tuple(liveness.list_voters(nodes)),
+        holdings=liveness.holdings,
+        turnout=liveness.count(nodes),
+        head=liveness.head,
+        final=final,
+        course="unknown",
+    )
+    return side._replace(course=_find_course(world, at_us, side, liveness))
+
+
 def _find_blocks(world: World, at_us: TimeUs, nodes: Sequence[int]) -> tuple[BlockRecord, BlockRecord]:
-    """Return a side's head and final block. A few nodes are asked, since one may lag, and all would take long."""
-    views = [world.view(node, at_us) for node in sorted({nodes[0], nodes[len(nodes) // 2], nodes[-1]})]
-    heads = [get_node_head(world, view.node, at_us) for view in views]
+    """Return a side's head and final block."""
+    heads = [get_node_head(world, node, at_us) for node in _pick_witnesses(nodes)]
     if len(nodes) == world.node_count:
         heads.insert(0, get_canonical(world, at_us))
-    finals = [view.get_finalized() for view in views]
-    return max(heads, key=lambda head: head.height), max(finals, key=lambda final: final.height)
+    return max(heads, key=lambda head: head.height), _find_final(world, at_us, nodes)
 
 
-def _find_course(world: World, at_us: TimeUs, side: Side) -> Course:
+def _find_final(world: World, at_us: TimeUs, nodes: Sequence[int]) -> BlockRecord:
+    finals = (world.view(node, at_us).get_finalized() for node in _pick_witnesses(nodes))
+    return max(finals, key=lambda final: final.height)
+
+
+def _pick_witnesses(nodes: Sequence[int]) -> list[NodeId]:
+    """Return a few nodes to ask about a side, since one may lag, and all would take long."""
+    return [NodeId(node) for node in sorted({nodes[0], nodes[len(nodes) // 2], nodes[-1]})]
+
+
+def _find_course(world: World, at_us: TimeUs, side: Side, liveness: Liveness) -> Course:
     rules = world.consensus.rules
     turnout = side.turnout
-    if not turnout.present:
+    if not liveness.list_voters(side.nodes, is_for_finality=False):
         return "waiting"
     if isinstance(rules, HashingRules):
         return "manual" if get_interval_us(world) is None else "mining"
@@ -148,25 +161,20 @@ def _find_course(world: World, at_us: TimeUs, side: Side) -> Course:
 
 def _find_delay(world: World, at_us: TimeUs, side: Side, *, needs_quorum: bool) -> Course | None:
     """Return what is overdue on a side that has the quorum. Late messages, wrong clocks and liars show only in this."""
-    rules = world.consensus.rules
-    block_age = (at_us - side.head.published_us) / rules.interval_us
-    final_age = (at_us - side.final.published_us) / rules.interval_us
+    has_paused = is_paused(world, at_us, side.head, lambda time_us: _find_final(world, time_us, side.nodes))
+    missed_turns = (at_us - side.head.published_us) / get_turn_us(world)
     if needs_quorum:
-        decided_age = final_age if rules.finality is Finality.INSTANT else block_age
-        return "overdue" if decided_age > HALTED_INTERVALS and _had_time(world, at_us, side) else None
-    repetitions = rules.parameters.repetitions if isinstance(rules, DelegatedRules) else 1
+        is_overdue = has_paused if is_voted(world) else missed_turns > HALTED_INTERVALS
+        return "overdue" if is_overdue and _had_time(world, at_us, side) else None
     absent = side.turnout.holders - side.turnout.holders_present
-    if block_age > HALTED_INTERVALS + absent * repetitions:
+    if missed_turns > HALTED_INTERVALS + absent:
         return "overdue"
-    usual = FINAL_ROUNDS * side.turnout.holders * repetitions
-    if isinstance(rules, GasperRules):
-        usual = FINAL_EPOCHS * rules.constants.slots_per_epoch
-    return "late" if final_age > usual + HALTED_INTERVALS * repetitions else None
+    return "late" if has_paused else None
 
 
 def _had_time(world: World, at_us: TimeUs, side: Side) -> bool:
-    """Return whether a side already had its quorum some intervals ago. Right after a healing, nothing is overdue."""
-    earlier_us = TimeUs(at_us - HALTED_INTERVALS * world.consensus.rules.interval_us)
+    """Return whether a side already had its quorum some turns ago. Right after a healing, nothing is overdue."""
+    earlier_us = TimeUs(at_us - HALTED_INTERVALS * get_turn_us(world))
     liveness = Liveness(world, earlier_us, side.head)
     turnout = liveness.count_side(liveness.find_strongest() or 0)
     return turnout.present >= turnout.needed

@@ -1,6 +1,6 @@
 """The words for whether a run stayed safe and kept going. The figures are those of ``compute_verdict``."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from app.base.formatting import format_clock_seconds, format_span, plural
@@ -9,6 +9,8 @@ from chain.units import SECOND
 
 Verdict = Mapping[str, Any]
 Notes = Mapping[str, Any]
+Period = Mapping[str, Any]
+"""A halt, or a long pause of finality."""
 NOTE_MARK: Final = "*"
 
 
@@ -33,7 +35,7 @@ def describe_failures(verdict: Verdict) -> list[str]:
 def describe_notes(verdict: Verdict) -> list[str]:
     """Return a sentence for each fact that qualifies a verdict without being a failure."""
     notes = verdict["notes"]
-    return [*_iter_safety_notes(notes), *_iter_liveness_notes(notes), *_iter_skipped(notes)]
+    return [*_iter_safety_notes(notes), *_iter_liveness_notes(verdict), *_iter_skipped(notes)]
 
 
 def name_safety(verdict: Verdict, mark: str = NOTE_MARK) -> str:
@@ -63,12 +65,25 @@ def name_liveness(verdict: Verdict, mark: str = NOTE_MARK) -> str:
         name = "held" if verdict["final_blocks"] else "no final block"  # the run may be too short to tell
     else:
         name = "chain grew" if notes["has_blocks"] else "no block"
-    return name + mark if notes["skipped_events"] or any(_iter_liveness_notes(notes)) else name
+    return name + mark if notes["skipped_events"] or any(_iter_liveness_notes(verdict)) else name
 
 
 def format_seconds(seconds: float) -> str:
     """Return a duration of a verdict, such as ``9 min 09 s``."""
     return format_span(round(seconds * SECOND))
+
+
+def find_longest(periods: Sequence[Period]) -> Period:
+    """Return the longest of some halts or pauses."""
+    return max(periods, key=lambda period: period["seconds"])
+
+
+def describe_usual(pause: Period) -> str:
+    """Return what a long pause of finality compares with."""
+    usual = format_seconds(pause["usual_seconds"])
+    if pause["is_first"]:
+        return f"The first block usually becomes final within {usual}."
+    return f"Finality usually advances every {usual}."
 
 
 def _describe_safety(verdict: Verdict) -> str:
@@ -89,11 +104,21 @@ def _describe_halts(verdict: Verdict, kind: str) -> str:
         return ""
     words = _HALT_WORDS[kind]
     lead = words.ongoing if halts[-1]["is_ongoing"] else words.over
-    longest = max(halts, key=lambda halt: halt["seconds"])
+    pauses = verdict.get("notes", {}).get("finality_pauses", ())
+    usual = [describe_usual(pause) for pause in pauses if _is_same(pause, find_longest(halts))]
+    return " ".join([f"{lead}: {words.lack} for {_describe_longest(halts)}.", *usual])
+
+
+def _describe_longest(periods: Sequence[Period]) -> str:
+    longest = find_longest(periods)
     start = _format_moment(longest["from_seconds"])
     end = " to the end" if longest["is_ongoing"] else ""
-    others = f" (the longest of {len(halts)} such periods)" if len(halts) > 1 else ""
-    return f"{lead}: {words.lack} for {format_seconds(longest['seconds'])}, from {start}{end}{others}."
+    others = f" (the longest of {len(periods)} such periods)" if len(periods) > 1 else ""
+    return f"{format_seconds(longest['seconds'])}, from {start}{end}{others}"
+
+
+def _is_same(period: Period, other: Period) -> bool:
+    return (period["from_seconds"], period["seconds"]) == (other["from_seconds"], other["seconds"])
 
 
 def _iter_safety_notes(notes: Notes) -> Iterator[str]:
@@ -110,13 +135,21 @@ def _iter_safety_notes(notes: Notes) -> Iterator[str]:
         yield f"History was rewritten: a branch signed with old keys replaced {plural(count, 'block')}."
 
 
-def _iter_liveness_notes(notes: Notes) -> Iterator[str]:
+def _iter_liveness_notes(verdict: Verdict) -> Iterator[str]:
+    notes = verdict["notes"]
     if count := notes["waiting_payments"]:
         payments = f"{plural(count, 'valid payment')} {'was' if count == 1 else 'were'}"
         longest = format_seconds(notes["longest_wait_seconds"])
         yield f"{payments} still waiting after {MANY_BLOCKS} or more blocks. The longest wait was {longest}."
     if seconds := notes["late_finality_seconds"]:
-        yield f"Finality was late: it kept advancing, but trailed the chain by up to {format_seconds(seconds)}."
+        yield f"Finality was late: it trailed the chain by up to {format_seconds(seconds)}."
+    if pauses := [pause for pause in notes["finality_pauses"] if not _is_halt(verdict, pause)]:
+        yield f"Finality paused for {_describe_longest(pauses)}. {describe_usual(find_longest(pauses))}"
+
+
+def _is_halt(verdict: Verdict, pause: Period) -> bool:
+    """Return whether a pause is already told as a failure."""
+    return any(_is_same(pause, halt) for halt in verdict["halts"])
 
 
 def _iter_skipped(notes: Notes) -> Iterator[str]:

@@ -229,7 +229,9 @@ class Board:
         side = self.sides[0]
         needed = ("needed", format_share(side.turnout.needed, side.turnout.total))
         problem = {"waiting": "halted", "marginal": name_course(side)}.get(side.course, "")
-        self.add("running", format_present(side.turnout), needed, tone="bad" if problem else "good", note=problem)
+        label = "heard" if side.turnout.holders_unheard else "running"
+        tone: Tone = "bad" if problem else "good"
+        self.add(label, format_present(side.turnout), needed, tone=tone, note=problem, text="running")
 
     def list_members(self, nodes: Sequence[int], build: Callable[[int], Member]) -> None:
         """Set the members. ``build`` takes a position in ``nodes``."""

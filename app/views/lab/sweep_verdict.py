@@ -5,7 +5,7 @@ from contextlib import suppress
 from typing import Final
 
 from app.base.formatting import plural
-from app.run.faults.verdict_words import format_seconds
+from app.run.faults.verdict_words import describe_usual, find_longest, format_seconds
 from chain.lab.sweep import VERDICT_COLUMNS, Row, TrialResult
 from chain.simulation.waiting import MANY_BLOCKS
 
@@ -51,9 +51,15 @@ def describe_sweep_notes(results: Sequence[TrialResult], row_count: int, *, has_
             f"Valid payments were still waiting after {MANY_BLOCKS} or more blocks in {len(waiting)} of {runs}.",
             f"Up to {plural(max(waiting), 'payment')} waited in one run, and the longest wait was {longest}.",
         ]
+    if paused := [find_longest(notes["finality_pauses"]) for notes in noted if notes["finality_pauses"]]:
+        pause = find_longest(paused)
+        sentences += [
+            f"Finality paused for up to {format_seconds(pause['seconds'])} in {len(paused)} of {runs}.",
+            describe_usual(pause),
+        ]
     if resumed and (sentences or has_events):
         earlier = plural(resumed, "earlier run")
-        sentences.append(f"The table does not record double spends or waiting payments for its {earlier}.")
+        sentences.append(f"The table does not record double spends, waiting payments or pauses for its {earlier}.")
     return sentences
 
 

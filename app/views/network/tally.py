@@ -86,12 +86,18 @@ def _iter_whole(board: Board, liars: Collection[int]) -> Iterator[Column]:
     """Yield who is running, and below it the votes or, where there are none, who made the blocks."""
     side = board.sides[0]
     turnout = side.turnout
-    off = _get_holdings(side, set(side.holdings).difference(side.voters))
-    absent = Group("off", "faded", off).stack("running", turnout.total, lambda _: "off")
+    uncounted = set(side.holdings).difference(side.voters)
+    off = Group("off", "faded", _get_holdings(side, uncounted.difference(side.nodes)))
+    unheard = Group("unheard", "faded", _get_holdings(side, uncounted.intersection(side.nodes)))
+    absent = (
+        *unheard.stack("running", turnout.total, lambda _: "unheard"),
+        *off.stack("running", turnout.total, lambda _: "off"),
+    )
+    verb = "are heard" if turnout.holders_unheard else "are running"
     unit = "" if is_counted(turnout) else f", in % of the {turnout.resource}"
     yield Column(
         id="running",
-        label=f"{name_holders(turnout).capitalize()} that are running{unit}{_get_note(board, 0)}",
+        label=f"{name_holders(turnout).capitalize()} that {verb}{unit}{_get_note(board, 0)}",
         state=_judge(side),
         note=f"{_count(side, side.voters)}: {name_course(side)}",
         segments=(*_stack("running", side, side.voters, liars), *absent),

@@ -139,7 +139,7 @@ BOYCOTT = SPLIT.split("event", maxsplit=1)[0] + "".join(
         ("attack-old-keys", "delegated-proof-of-stake", "safety", "History was rewritten"),
         ("boycott.toml", "proof-of-work", "liveness", "still waiting after 10 or more blocks"),
         ("boycott.toml", "raft", "safety", "could not be applied"),
-        ("classroom-pos --nodes 2", "proof-of-stake", "liveness", "Finality was late"),
+        ("classroom-pos --nodes 2", "proof-of-stake", "liveness", "Finality paused for"),
     ],
 )
 def test_all_summaries_show_the_same_note(

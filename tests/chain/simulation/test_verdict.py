@@ -142,7 +142,7 @@ def check_no_alarm(run: Simulation) -> None:
     [
         ("proof-of-work consensus.mining=manual", (), []),
         ("proof-of-work", ("1m stop all for 40s",), [("blocks", False)]),
-        (VARIANTS[-1], ("40s lag half 8s for 150s",), []),
+        (VARIANTS[-1], ("40s lag half 8s for 150s",), [("finality", False)]),  # the late blocks are all lost
         ("raft consensus.election_timeout=40s", (), []),
         ("tendermint", ("1m partition half for 15s",), []),
         ("tendermint", ("1m partition half for 35s", "3m stop half"), [("blocks", False), ("blocks", True)]),
@@ -151,11 +151,7 @@ def check_no_alarm(run: Simulation) -> None:
         ("proof-of-stake", ("1m stop n00 n01 n02",), [("finality", True)]),
         ("proof-of-stake consensus.slots_per_epoch=32", ("1m partition half",), [("finality", True)]),
         ("proof-of-stake consensus.slots_per_epoch=32", ("1m stop n00 n01",), []),
-        (
-            "proof-of-stake consensus.slots_per_epoch=32",
-            ("10s stop n00 n01 n02 for 200s",),
-            [("blocks", False), ("finality", True)],
-        ),
+        ("proof-of-stake consensus.slots_per_epoch=32", ("10s stop n00 n01 n02 for 200s",), [("blocks", False)]),
         ("proof-of-stake consensus.slots_per_epoch=32", ("1m stop n00 n01 n02 for 50s",), []),
         ("delegated-proof-of-stake", ("1m stop n00 n01 n02 for 55s",), [("finality", False)]),
     ],

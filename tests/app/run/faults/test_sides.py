@@ -8,7 +8,7 @@ import pytest
 from app.base.models import GridCell
 from app.run.attacks import describe_attack
 from app.run.faults.liveness import is_halted
-from app.run.faults.side_words import describe_side, describe_sides
+from app.run.faults.side_words import describe_side, describe_sides, name_holders
 from app.run.faults.sides import foresee_sides, is_disrupted, list_sides
 from app.run.faults.syntax import parse_fault
 from app.run.protocols.board import Board, Member
@@ -259,6 +259,48 @@ def test_a_side_has_the_colluders_votes_only_while_the_node_with_their_keys_is_t
     progress = [measure_progress(run.world, side.nodes, since_us, run.now_us) for side in sides]
     assert progress == [OUTCOMES[side.course] for side in sides]
     assert is_halted(run.world, run.now_us) == ((True, True) not in progress)
+
+
+@pytest.mark.parametrize(
+    "case", ["tendermint", "proof-of-stake", "delegated-proof-of-stake", "proof-of-authority aura"]
+)
+@pytest.mark.parametrize("is_silent", [False, True])
+def test_validators_that_are_not_heard_make_no_quorum(case, is_silent):
+    run = begin(case, seconds=0)
+    silences = [c.TurnByzantine(node, "silent") for node in range(3)]
+    for command in silences if is_silent else [parse_fault("lag n00 n01 n02 2m")]:
+        run.submit(command)
+    run.run_until(run.now_us + (SETTLING_S + 4) * SECOND)
+    [side] = list_sides(run.world, run.now_us)
+    assert {3, 4, 5} <= set(side.voters)  # a delayed one counts until a vote of it is overdue
+    assert describe(run).startswith(f"{6 - len(side.voters)} of 6 {name_holders(side.turnout)} are not being heard")
+    assert side.course in ("waiting", "unfinal")
+    assert "that are heard" in build_tally(build_board(run.world, run.now_us)).columns[0].label
+    assert list_sides(run.world, 29 * SECOND)[0].course == "finalising"
+
+
+@pytest.mark.parametrize("case", ["proof-of-stake", "delegated-proof-of-stake"])
+def test_validators_count_again_as_soon_as_they_are_back(case):
+    run = begin(case, f"stop half for {SETTLING_S}s")
+    assert [(len(side.voters), side.course) for side in list_sides(run.world, run.now_us)] == [(6, "late")]
+
+
+def test_a_silent_node_still_answers_the_polls_of_snowman():
+    run = begin("snowman", seconds=0)
+    for node in range(3):
+        run.submit(c.TurnByzantine(node, "silent"))
+    since_us = run.now_us
+    run.run_until(since_us + 10 * SECOND)
+    assert measure_progress(run.world, range(6), since_us, run.now_us) == (True, True)
+    assert list_sides(run.world, run.now_us)[0].course == "finalising"
+
+
+def test_a_colluder_who_turns_honest_no_longer_signs_for_the_others():
+    run = begin("tendermint", "collude n00 n01 n02 n03", seconds=4)
+    before_us = run.now_us - 1
+    run.submit(c.TurnByzantine(0, "honest"))
+    assert [side.course for side in list_sides(run.world, run.now_us)] == ["finalising", "waiting"]
+    assert [side.course for side in list_sides(run.world, before_us)] == ["finalising", "finalising"]
 
 
 def test_the_line_of_a_tally_is_at_the_number_that_it_names():

@@ -1,0 +1,160 @@
+"""The pauses of finality: the periods in which the final height did not rise, and how long they usually are.
+
+This is the one definition for the verdict and the screens. It only measures; stalls.py judges.
+"""
+
+from collections.abc import Callable, Iterator
+from operator import itemgetter
+from typing import Final, NamedTuple
+
+from chain.consensus.base import Finality
+from chain.consensus.block_tree import BlockRecord
+from chain.consensus.delegated_proof_of_stake import DelegatedRules
+from chain.consensus.gasper import GasperRules
+from chain.consensus.mining import HashingRules
+from chain.consensus.protocol_file import find_file_name
+from chain.simulation.facts import is_never_final
+from chain.simulation.halts import (
+    HALTED_INTERVALS,
+    UNLUCKY_INTERVALS,
+    Gap,
+    get_turn_us,
+    is_on_demand,
+    leave_out_idle_time,
+)
+from chain.simulation.joining import Joining, is_voted
+from chain.simulation.safety import has_fixed_depth
+from chain.simulation.world import World
+from chain.units import TimeUs
+
+FINALITY_EPOCHS: Final = 4
+"""Gasper finalizes its first checkpoint after four epochs, and later ones within three."""
+
+
+class Pace(NamedTuple):
+    """What the protocol's settings say about a pause."""
+
+    usual_us: int
+    long_us: int
+    """From this length on, it is long."""
+
+
+class Pause(NamedTuple):
+    """The time from one rise of the final height to the next."""
+
+    gap: Gap
+    final: BlockRecord
+    """The highest final block during it."""
+    pace: Pace
+
+    @property
+    def is_first(self) -> bool:
+        """Whether it is the wait for the first final block."""
+        return not self.final.height
+
+    @property
+    def is_long(self) -> bool:
+        """Whether a verdict mentions it."""
+        return self.gap.span_us >= self.pace.long_us
+
+
+def count_intervals_to_finality(world: World, holders: int) -> int:
+    """Return the number of block intervals within which a working network makes a block final."""
+    rules = world.consensus.rules
+    if isinstance(rules, GasperRules):
+        return FINALITY_EPOCHS * rules.constants.slots_per_epoch
+    if isinstance(rules, DelegatedRules):
+        return 2 * holders * rules.parameters.repetitions
+    return 2 * max(1, world.consensus.depth)
+
+
+def count_holders(world: World, block: BlockRecord) -> int:
+    """Return the number of validators, producers or miners after a block."""
+    return len(world.consensus.rules.get_holdings(block.state, world.consensus.agents).nodes)
+
+
+def get_round_us(world: World, holders: int) -> int:
+    """Return the length of an epoch, or of a round of delegated producers; 0 under other protocols."""
+    rules = world.consensus.rules
+    if isinstance(rules, GasperRules):
+        return rules.constants.slots_per_epoch * rules.interval_us
+    if isinstance(rules, DelegatedRules):
+        return holders * rules.parameters.repetitions * rules.interval_us
+    return 0
+
+
+def compute_pace(world: World, holders: int, *, is_first: bool = False) -> Pace:
+    """Return the usual time between two rises of the final height, or until the first, and what is long."""
+    rules = world.consensus.rules
+    round_us = get_round_us(world, holders)
+    usual_us = rules.interval_us
+    if isinstance(rules, GasperRules):
+        usual_us = round_us
+    elif isinstance(rules, DelegatedRules):
+        usual_us *= rules.parameters.repetitions
+    turns = UNLUCKY_INTERVALS if _may_be_unlucky(world) else HALTED_INTERVALS
+    long_us = usual_us + round_us if round_us else turns * get_turn_us(world) + 1
+    first_us = count_intervals_to_finality(world, holders) * rules.interval_us
+    return Pace(first_us, first_us + long_us - usual_us) if is_first else Pace(usual_us, long_us)
+
+
+def is_paused(world: World, at_us: TimeUs, head: BlockRecord, find_final: Callable[[TimeUs], BlockRecord]) -> bool:
+    """Return whether a chain is in a long pause at a moment, given a function for its final block at any time."""
+    if not _is_finality_due(world):
+        return False
+    height = find_final(at_us).height
+    since_us = at_us - compute_pace(world, count_holders(world, head), is_first=not height).long_us
+    return since_us >= 0 and find_final(TimeUs(since_us)).height >= height
+
+
+def list_pauses(world: World) -> list[Pause]:
+    """Return all pauses of a run. Long ones leave out the time in which a protocol file may rest."""
+    if not _is_finality_due(world):
+        return []
+    holders = count_holders(world, world.get_canonical())
+    pace = compute_pace(world, holders, is_first=True)
+    later_pace = compute_pace(world, holders)
+    pauses = []
+    since_us = TimeUs(0)
+    final = world.tree.records[0]
+    for at_us, latest in _iter_finals(world):
+        if latest.height > final.height:
+            pauses.append(Pause(Gap(since_us, at_us), final, pace))
+            since_us = at_us
+            final = latest
+            pace = later_pace
+    pauses.append(Pause(Gap(since_us, world.now_us, is_ongoing=True), final, pace))
+    if find_file_name(world.consensus.name):
+        return [busy for pause in pauses for busy in _split_at_idle_time(world, pause)]
+    return pauses
+
+
+def _split_at_idle_time(world: World, pause: Pause) -> list[Pause]:
+    if not pause.is_long:
+        return [pause]
+    return [pause._replace(gap=gap) for gap in leave_out_idle_time(world, [pause.gap], pause.pace.long_us - 1)]
+
+
+def _is_finality_due(world: World) -> bool:
+    return not is_never_final(world) and not is_on_demand(world)
+
+
+def _may_be_unlucky(world: World) -> bool:
+    """Return whether finality follows from blocks that may come at random times."""
+    rules = world.consensus.rules
+    is_own_depth = rules.finality is Finality.DEPTH and bool(find_file_name(world.consensus.name))
+    return is_own_depth or isinstance(rules, HashingRules)
+
+
+def _iter_finals(world: World) -> Iterator[tuple[TimeUs, BlockRecord]]:
+    """Yield the moments at which a block may have become final for the first node, each with that block, in order."""
+    joined = sorted(Joining(world).list_joined(), key=itemgetter(1))
+    if is_voted(world):
+        yield from ((joined_us, record) for record, joined_us in joined)
+    elif has_fixed_depth(world):  # asking the fork choice would take long
+        later = world.consensus.depth - 1
+        yield from ((joined_us, record.get_ancestor(record.height - later)) for record, joined_us in joined)
+    else:
+        declared_us = {int(record.final_us.min()) for record, _ in joined if record.final_us is not None}
+        moments_us = declared_us | {joined_us for _, joined_us in joined} | {world.now_us}
+        yield from ((at_us, world.get_finalized(at_us)) for at_us in map(TimeUs, sorted(moments_us)))
