@@ -172,9 +172,7 @@ class PlaygroundScreen(Screen[None]):
         return not excess
 
     def _compute(self) -> None:
-        if not self._check_lengths():
-            return
-        lines, figures = build_output(self._playground, self._get_values())
+        lines, figures = build_output(self._playground, self._get_values()) if self._check_lengths() else ([], [])
         answer = self.query_one("#play-answer", Static)
         answer.update(build_answer(lines))
         answer.display = bool(lines)

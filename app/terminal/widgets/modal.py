@@ -7,7 +7,7 @@ from math import inf
 from typing import Final
 
 from textual.await_complete import AwaitComplete
-from textual.geometry import Offset, Region, Size
+from textual.geometry import Offset, Region, Size, Spacing
 from textual.layout import DockArrangeResult, WidgetPlacement
 from textual.screen import ModalScreen, ScreenResultType
 from textual.widget import Widget
@@ -68,8 +68,9 @@ class Modal(Phased, ModalScreen[ScreenResultType]):
         x, y, width, height = box.region.translate(box.offset)
         rows = window.height if height >= window.height else window.height - self._count_key_rows()
         x, width = _fit_span(x, width, window.width - box.margin.right, MARGIN_COLUMNS)
-        y, height = _fit_span(y, height, rows, MARGIN_ROWS)
-        return box._replace(region=Region(x, y, width, height), offset=Offset())
+        margin = MARGIN_ROWS + (width == window.width)  # or the top of a panel would look like a second frame
+        y, height = _fit_span(y, height, rows, margin)
+        return box._replace(region=Region(x, y, width, height), offset=Offset(), margin=Spacing())
 
     def _count_key_rows(self) -> int:
         pages = [screen for screen in self.app.screen_stack if not screen.is_modal]

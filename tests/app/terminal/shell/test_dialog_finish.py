@@ -114,3 +114,16 @@ async def test_a_long_paste_outside_a_form_stays_and_is_not_reviewed(tmp_path: P
         await player.click("Review and sign")
         assert len(memo.value) == 403
         assert not player.app.screen.is_modal
+
+
+async def test_a_playground_shows_no_result_for_a_text_that_is_too_long(tmp_path: Path) -> None:
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        await player.press("escape", "p")
+        await player.see("differ in")
+        await player.press("ctrl+a")
+        await player.type("x" * 401)
+        await player.see("401 characters, and the limit is 400")
+        assert "differ in" not in player.text
+        await player.press("backspace")
+        await player.see("differ in")
+        assert "the limit" not in player.text
