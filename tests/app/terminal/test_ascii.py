@@ -58,5 +58,5 @@ async def test_the_main_screens_and_dialogs_lose_no_symbol(tmp_path, monkeypatch
             shown += player.text
             await player.press("escape")
             await player.home_again()
-        assert "▔" in shown
+        assert "↵" in shown
         assert not list_lost(shown)

@@ -151,7 +151,7 @@ async def test_shows_a_shop_when_to_hand_over_the_goods(home: Path) -> None:
         await player.see("▸ Maya")
         await ask("+20 ← Customer: pending", "Don't hand over the goods yet", "can simply cancel it")
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
-        await ask("Don't hand over the goods yet: wait for 5 more blocks", "and you get nothing")
+        await ask("Don't hand over the goods yet: wait for 5 more blocks", "get nothing")
         await player.advance_until(lambda: player.payments[0].state == "final")
         await ask("Yes, you can hand over the goods")
         player.wallet.form.fees.focus()
