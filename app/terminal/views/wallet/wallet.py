@@ -239,7 +239,7 @@ class WalletView(Panels, View):
         if account is not None and account not in accounts:
             return  # a thread is replacing the wallet
         if account is not None and self.has_class("-none"):  # there is a wallet now, and its keys work at once
-            self.call_after_refresh(self.history.focus)
+            self.call_after_refresh(self._take_keys)
         width = self._width
         self.update_classes(
             {
@@ -269,6 +269,10 @@ class WalletView(Panels, View):
         self.history.show_payments(listed, holders, empty, width - SPREAD_SIDE_CELLS if self.is_spread else width)
         self._show_replacing()
         self.fold()
+
+    def _take_keys(self) -> None:
+        if not self._is_sending:  # a payment may have begun meanwhile
+            self.history.focus()
 
     def _fit_buttons(self, width: int) -> None:
         if self.is_new("width", width):
