@@ -27,7 +27,8 @@ _GLUE: Final = "\u2007"
 """A figure space, which ``textwrap`` takes for part of a word."""
 _MARKS_IN_A_ROW: Final = 2
 _ASKED: Final = re.compile(r"[Pp]ress [^.:?(\n]*|\(\? why\)")
-_KEY_LINE: Final = re.compile(r"^\w  [^·\n]*\w", re.MULTILINE)
+_KEY_LINE: Final = re.compile(r"^(?:(\w)  |\[(\w)\] )([^·\n]*\w)", re.MULTILINE)
+"""A key and its title at the start of a line, in plain text or as a button."""
 _KEY: Final = re.compile(r"(?:[Pp]ress |then |and |or |, |\()([A-Za-z0-9>?]|ctrl\+\w|f2|end)(?![\w%])")
 
 
@@ -149,5 +150,6 @@ def list_offers(text: str) -> list[tuple[int, int, str]]:
 def list_keys(text: str) -> list[str]:
     """Return the keys that a text names, each once, with its title if it begins a line: ``E  Try again``."""
     offered = {key: key for _, _, key in list_offers(text)}
-    titled = {line[0]: line for line in _KEY_LINE.findall(text)}
+    lines = [(plain or bracketed, title) for plain, bracketed, title in _KEY_LINE.findall(text)]
+    titled = {key: f"{key}  {title}" for key, title in lines}
     return [*(offered | titled).values()]

@@ -1,7 +1,6 @@
 """Starts the terminal program in a tab, and reports what the page shows around it."""
 
 import asyncio
-import re
 from contextlib import suppress
 from typing import Any, Final, NamedTuple
 from urllib.parse import parse_qsl
@@ -42,8 +41,6 @@ from chain.simulation.world import World
 from chain.wallet.secret import Secret
 from chain.work import Job
 
-BUTTON_KEY: Final = re.compile(r"^\[(\w)\] ", re.MULTILINE)
-"""The key of a button in the lesson's column. The page offers it like that of any other line."""
 POLL_S: Final = 0.03
 """Interval of checking whether the run has opened."""
 REPORT_S: Final = 0.3
@@ -213,7 +210,7 @@ def _describe_screen(app: ChainroomApp) -> dict[str, Any]:
         state["isTyping"] |= takes_letters(app.focused)
     if columns or app.is_in_lesson:  # a dialog has none, and mustn't move
         text = "\n".join(str(column.content) for column in columns if column.display)
-        state |= {"lesson": text, "keys": list_keys(BUTTON_KEY.sub(r"\1  ", text))}
+        state |= {"lesson": text, "keys": list_keys(text)}
     return state
 
 

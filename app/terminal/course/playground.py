@@ -21,7 +21,7 @@ from app.terminal.figures.layout import import_painter
 from app.terminal.figures.view import FigureView
 from app.terminal.shell.forms import Refused
 from app.terminal.shell.program import Program
-from app.terminal.widgets.buttons import KeyButton
+from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.pens import get_style
 from app.terminal.widgets.plain_input import PlainInput
@@ -77,7 +77,7 @@ class PlaygroundScreen(Screen[None]):
         if playground.key != self._wanted.page:
             return playground
         if self._is_puzzle:
-            return msgspec.structs.replace(playground, buttons=(*playground.buttons, ("check", "Check  ↵")))
+            return msgspec.structs.replace(playground, buttons=(*playground.buttons, ("check", "Check")))
         boxes = (*playground.boxes, Box(REPLY, "your answer", ""))
         buttons = tuple(
             button for button in playground.buttons if button[0] != "roll-long"
@@ -133,7 +133,8 @@ class PlaygroundScreen(Screen[None]):
             field.can_focus = not (self._is_puzzle and box.key in self._wanted.given)
             field.set_class(not field.can_focus, "-given")
             await boxes.mount(Horizontal(Label(box.label, markup=False), field, classes="play-row"))
-        await buttons.mount(*(KeyButton(words, id=f"play-do-{key}") for key, words in playground.buttons))
+        for action, words in playground.buttons:
+            await buttons.mount(KeyButton(words, ENTER if action == "check" else "", id=f"play-do-{action}"))
         press = [f"ctrl+g {words}" for _, words in playground.buttons[:1]]
         hint = " · ".join(("enter next field", "f2 next playground", *press, "esc back"))
         if self._is_puzzle:

@@ -332,7 +332,7 @@ def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlo
         ("through", [(f"n{draft.node:02d}", "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
     ]
     if app.wallets.is_one_of_several:
-        rows.insert(0, ("wallet", [(app.wallets.name, "text")]))
+        rows.insert(0, ("wallet", [(f"“{app.wallets.name}”", "text")]))
     if draft.deducted:
         preview = preview._replace(effects=(describe_deduction(draft, app.ledger), *preview.effects))
     return [*build_preview_lines(preview, cells), *build_lines(rows, cells)]

@@ -8,7 +8,7 @@ from textual.message import Message
 
 from app.base.glyphs import EIGHTHS, FINAL, PAYMENT
 from app.base.journey_models import Caption, Gauge, Heading, RailStop
-from app.base.text import clean, cut, wrap
+from app.base.text import clean, clip, cut, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.description import fit_sentences
 from app.terminal.widgets.keys import bind
@@ -80,7 +80,7 @@ class StageRail(CanvasWidget, can_focus=True):
         x = canvas.put(x, 0, clean(heading.target, canvas.width // (3 if heading.amount else 2)), "strong") + 2
         x = canvas.put(x, 0, heading.amount, "payment") + 2
         if heading.memo and canvas.width - x > 8:
-            x = canvas.put(x, 0, f"“{clean(heading.memo, min(30, canvas.width - x - 3))}”", "muted") + 2
+            x = canvas.put(x, 0, f"“{clip(heading.memo, min(30, canvas.width - x - 3))}”", "muted") + 2
         for digest in (heading.digest, f"{heading.digest[:4]}…{heading.digest[-4:]}"):
             if x + len(digest) < canvas.width:
                 canvas.put(canvas.width - len(digest) - 1, 0, digest, "muted")
@@ -125,7 +125,7 @@ class CaptionCard(CanvasWidget):
         gaps = bool(gauges) + bool(prompt) + 1
         gap = int(room >= gaps and canvas.height >= _AIRY_ROWS)
         lesson = fit_sentences(caption.lesson, width, room - gap * gaps)
-        canvas.put(2, 0, clean(caption.title, width), f"loud-{caption.tone}")
+        canvas.put(2, 0, clip(caption.title, width), f"loud-{caption.tone}")
         y = _put_lines(canvas, 1, news, "text") + gap
         label_cells = max((cell_len(gauge.label) for gauge in gauges), default=0) + 2
         for gauge in gauges:
@@ -142,7 +142,7 @@ class CaptionCard(CanvasWidget):
         canvas.put(2, y, gauge.label, "muted")
         x = 2 + label_cells
         text = gauge.value.rstrip(EIGHTHS)
-        x = canvas.put(x, y, clean(text, canvas.width - x), "strong")
+        x = canvas.put(x, y, clip(text, canvas.width - x), "strong")
         canvas.put(x, y, gauge.value[len(text) :], self.caption.tone)  # a bar that is part of the value
         if gauge.fraction is None:
             return

@@ -62,8 +62,8 @@ def quote(mempool: Mempool, tip: int, interval_us: int) -> Quote:
 
 
 _LADDER_COLUMNS: Final = (
-    Column("tip", 5, "right"),
-    Column("fee", 8, "right"),
+    Column("tip", 5, "right", is_cost=True),
+    Column("fee", 8, "right", is_cost=True),
     Column("ahead", 5, "right"),
     Column("block", 5),
     Column("≈ wait", 8, "right", is_flexible=True),

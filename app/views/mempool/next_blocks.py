@@ -26,7 +26,7 @@ def project_blocks(mempool: Mempool) -> tuple[Filling, ...]:
 
 _COLUMNS: Final = (
     Column("", 3),
-    Column("tip/gas", 7, "right"),
+    Column("tip/gas", 7, "right", is_cost=True),
     Column("id", 9),
     Column("from", 9, is_flexible=True),
     Column("to", 9, is_flexible=True),

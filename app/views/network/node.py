@@ -310,7 +310,7 @@ _MEMPOOL_COLUMNS: Final = (
     Column("#", 3, "right"),
     Column("tx", 9),
     Column("amount", 9, "right", is_flexible=True),
-    Column("tip/gas", 7, "right"),
+    Column("tip/gas", 7, "right", is_cost=True),
     Column("state", 8),
 )
 

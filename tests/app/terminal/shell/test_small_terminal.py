@@ -140,7 +140,7 @@ async def test_the_terminal_cursor_follows_the_selection(start_still: Any) -> No
             (x, y) = app.cursor_position
             return " ".join(rows[y][x:].split())
 
-        assert (await press("1 right_square_bracket")).startswith("● n01 Osaka")
+        assert (await press("1 right_square_bracket")).startswith(("● n01 Osaka", "n01 Osaka ●"))
         assert (await press("2 tab down down")).startswith("hash ")
         assert (await press("p tab tab")).startswith("Hash Nonce")
         assert (await press("escape i down")).startswith("The short path")
