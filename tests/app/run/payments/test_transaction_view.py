@@ -5,6 +5,7 @@ import pytest
 from app.run import reasons
 from app.run.address_holders import Holders
 from app.run.blocks.movements import AssetMovement
+from app.run.faults.syntax import parse_fault
 from app.run.payments.transaction_view import TransactionViews
 from app.run.payments.transaction_words import YOU, describe_deed, describe_reason
 from chain.consensus.registry import PROTOCOLS
@@ -180,10 +181,18 @@ def test_a_payment_that_has_spread_does_not_need_its_node():
     assert payer.view(payment).reason == reasons.ManualMining()
 
 
-def test_silent_validators_show_as_overdue_blocks():
+def test_silent_validators_make_no_quorum():
     payer = Payer("tendermint")
     for node in range(6, 12):
         payer.simulation.submit(c.TurnByzantine(node, "silent"))
+    payer.run(3)
+    payment = payer.send()
+    assert explain(payer.view(payment)).startswith("6 of 12 validators are not being heard, and 9 must vote.")
+
+
+def test_late_messages_show_as_overdue_blocks():
+    payer = Payer("tendermint")
+    payer.simulation.submit(parse_fault("lag all 5m"))
     payer.run(3)
     payment = payer.send()
     assert payer.view(payment).obstacle is None
