@@ -57,7 +57,8 @@ class Modal(Phased, ModalScreen[ScreenResultType]):
         """Lay out the box with its margins. The width is settled first, since the height follows from it."""
         for box in filter(_is_box, self.children):
             room = size.width - box.styles.margin.width
-            wanted = room if box.styles.width is None else int(box.styles.width.resolve(size, size))
+            width = box.styles.width
+            wanted = room if width is None or width.is_fraction else int(width.resolve(size, size))
             box.styles.min_width = box.styles.max_width = fit_width(wanted, room)
         arranged = super().arrange(size)
         placements = [self._position(part, size) if _is_box(part.widget) else part for part in arranged.placements]

@@ -23,12 +23,15 @@ from app.course.catalogue import iter_lessons, list_headings
 from app.course.records import Independence
 from app.course.syllabus import read_units
 from app.course.view import ResultView, SummaryView
+from app.run.address_holders import Holders
+from app.run.futures.payment_comparison import RunCourse
 from app.terminal.course.course_map import CourseMap, UnitDialog
 from app.terminal.course.questions import GuessDialog, SummaryDialog
 from app.terminal.course.welcome import FirstRunScreen
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, FormButton
 from app.terminal.timeline.new_run import NewRunScreen
+from app.terminal.timeline.protocol_comparison import RaceDialog, RaceForm
 from app.terminal.timeline.run_list import OpenDialog
 from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
 from app.terminal.views.manual.manual import ManualContents
@@ -47,6 +50,7 @@ from app.terminal.wallet_dialogs.dialogs import (
 from app.terminal.wallet_dialogs.manage import PartingDialog, RevealDialog
 from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
+from app.timeline.race import Race
 from app.views.wallet.address_book import Contact
 from app.views.wallet.multisig_proposals import build_proposal
 from app.views.wallet.payments import Draft, Payments
@@ -76,6 +80,11 @@ class World:
     def draft(self, account: WalletAccount) -> Draft:
         return Payments(self.program.session, self.wallets).prepare(account, Transfer(OMAR, COIN, "lunch"))
 
+    def race(self) -> RaceDialog:
+        run = self.program.session.simulation
+        race = Race([RunCourse(run.now_us, run, {})] * 2, Holders(run.world), may_pair=False)
+        return RaceDialog(RaceForm(race, ["A note."], "M", 80, is_tour=False))
+
     def propose(self) -> ProposalDialog:
         assert self.account.public_key is not None
         policy = build_policy(2, (self.account.public_key, bytes(range(32))))
@@ -100,6 +109,7 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "open": lambda _: OpenDialog(),
     "parting": lambda _: PartingDialog(),
     "proposal": World.propose,
+    "race": World.race,
     "receive": lambda given: ReceiveDialog(given.account, given.account.address_text),
     "recipient": lambda given: RecipientDialog(PEOPLE, given.program.ledger),
     "restore": lambda given: RestoreWallet(given.wallets),
