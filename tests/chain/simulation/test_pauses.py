@@ -86,10 +86,13 @@ class Observer:
 
 
 def is_seen(period, pauses):
-    """Return whether a period of a verdict is among some pauses, as nearly as samples can tell."""
+    """Return whether a period of a verdict is among some pauses, as nearly as samples can tell.
+
+    They miss a rise that a reorg undoes within a second, and then see the next one a slot later.
+    """
     start_s = period["from_seconds"]
     length_s = period["seconds"]
-    return any(abs(start_s - since_s) <= 1 and abs(length_s - span_s) <= 1 for since_s, span_s in pauses)
+    return any(abs(start_s - since_s) <= 1 and -1 <= span_s - length_s <= SLOT_S for since_s, span_s in pauses)
 
 
 def check_verdict(verdict, pauses, protocol, limits):
