@@ -173,11 +173,16 @@ class InvalidScenario(InvalidInput):
 
 
 class RuleBroken(ChainroomError):
-    """A violated rule. ``rule`` is a name such as ``ledger/nonce``, described in docs/rules.md."""
+    """A violated rule. ``rule`` is a name such as ``ledger/nonce``, described in docs/rules.md.
 
-    def __init__(self, rule: str, message: str) -> None:
+    The message that is passed can enter digests, so it must never be reworded: saves would no longer replay. To display
+    other words, also pass ``sentence``. The attribute ``message`` is what people read, and ``recorded`` what is hashed.
+    """
+
+    def __init__(self, rule: str, message: str, *, sentence: str = "") -> None:
         self.rule = rule
-        self.message = message
+        self.recorded = message
+        self.message = sentence or message
         super().__init__(f"{message}; rule: {rule}")
 
 
@@ -205,8 +210,8 @@ class InputRefused(CommandRefused):
     """A command with an invalid value. ``recorded`` is the wording that enters the digest in place of the message."""
 
     def __init__(self, rule: str, error: InvalidInput, recorded: str) -> None:
-        self.recorded = recorded
         super().__init__(rule, describe_error(error).removesuffix("."))
+        self.recorded = recorded
 
 
 class NodeRefused(CommandRefused):

@@ -95,7 +95,7 @@ def run(
         run_to(simulation, until_us, checkpoints)
     for event in simulation.history.records:
         if event.kind == "refused-command":
-            note(f"{format_time(event.time_us)}: {event.detail}")
+            note(f"{format_time(event.time_us)}: {event.describe()}")
     _note_refusals(simulation)
     report = compute_report(simulation) | {"wall_seconds": round(time.perf_counter() - started_s, 3)}
     if as_json:

@@ -193,7 +193,7 @@ class Session(Playback):
             return b""
         record = self.simulation.history.records[-1]
         if record.kind == "refused-transaction":
-            raise InvalidTransaction(record.rule, record.reason)
+            raise InvalidTransaction(record.rule, record.recorded, sentence=record.reason)
         return record.subject
 
     def explain_no_payee(self) -> str:

@@ -76,7 +76,7 @@ def execute(
             run.apply(signed)
         except InvalidTransaction as error:
             prefix = f"transaction {index} ({signed.id.hex()[:16]}…): "
-            raise InvalidBlock(error.rule, prefix + error.message) from None
+            raise InvalidBlock(error.rule, prefix + error.recorded, sentence=prefix + error.message) from None
     return run.finish()
 
 

@@ -106,7 +106,7 @@ def _read_transaction(raw: bytes, world: World) -> SignedTransaction:
         message = f"the bytes {error.value}… are not the canonical encoding of a signed transaction"
         raise CommandRefused("command/transaction", message) from None
     except InvalidTransaction as error:
-        raise CommandRefused(error.rule, error.message) from None
+        raise CommandRefused(error.rule, error.recorded, sentence=error.message) from None
     if signed.transaction.is_ethereum and world.setup.rules_version < 3:
         message = "this run's rules do not support Ethereum transactions yet; begin a new run"
         raise CommandRefused("ethereum/type", message)
@@ -204,7 +204,7 @@ def _request_block(world: World, node: NodeId, template: tuple[bytes, ...] | Non
         tables.templates = templates_before
         if effects is None or not isinstance(error, CommandRefused):
             raise
-        raise _LazyRefusal(error.rule, error.message) from None
+        raise _LazyRefusal(error.rule, error.recorded, sentence=error.message) from None
 
 
 @_apply.register
@@ -215,7 +215,7 @@ def _(command: c.Reorg, world: World) -> None:
     except CommandRefused as error:
         if len(trial.history.records) == len(world.history.records):
             raise
-        raise _LazyRefusal(error.rule, error.message) from None
+        raise _LazyRefusal(error.rule, error.recorded, sentence=error.message) from None
     _replace_blocks(command, world)
 
 
@@ -258,7 +258,7 @@ def _(command: c.SetBalance, world: World) -> None:
     try:
         action.check(world.setup.ledger)
     except InvalidTransaction as error:
-        raise CommandRefused(error.rule, error.message) from None
+        raise CommandRefused(error.rule, error.recorded, sentence=error.message) from None
     send_from_faucet(world, command, action, "; try again later")
 
 

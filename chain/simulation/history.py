@@ -39,7 +39,7 @@ class Record(msgspec.Struct, frozen=True, array_like=True, gc=False):
     subject: bytes
     """Hash of the block or transaction; empty for commands."""
     detail: str = ""
-    """Name of a command, or rule and values of a refusal."""
+    """Name of a command, or rule and values of a refusal. It enters the digest, so its wording can't change."""
 
     @property
     def rule(self) -> str:
@@ -47,9 +47,35 @@ class Record(msgspec.Struct, frozen=True, array_like=True, gc=False):
         return self.detail.partition(": ")[0]
 
     @property
-    def reason(self) -> str:
-        """The message of a refusal."""
+    def recorded(self) -> str:
+        """The message of a refusal, as the digest covers it."""
         return self.detail.partition(": ")[2]
+
+    @property
+    def reason(self) -> str:
+        """The message of a refusal, as people read it."""
+        return self.recorded
+
+    def describe(self) -> str:
+        """Return the detail as people read it."""
+        return self.detail
+
+
+class _RewordedRecord(Record, frozen=True):
+    """A refusal that is displayed in other words than those in the digest."""
+
+    sentence: str = ""
+
+    @property
+    def reason(self) -> str:
+        return self.sentence
+
+    def describe(self) -> str:
+        return f"{self.rule}: {self.sentence}"
+
+
+_Texts = tuple[str, str, str, bytes | None]
+"""Kind, detail, the sentence that is displayed instead, and a subject that is not a hash."""
 
 
 class Records(LazyList[Record]):
@@ -61,21 +87,22 @@ class Records(LazyList[Record]):
         self._times = array("q")
         self._nodes = array("i")
         self._subjects = bytearray()
-        self._texts: list[tuple[str, str, bytes | None]] = []  # kind, detail, and a subject that is not a hash
+        self._texts: list[_Texts] = []
 
     def __len__(self) -> int:
         return len(self._times)
 
     def _build(self, index: int) -> Record:
-        kind, detail, subject = self._texts[index]
+        kind, detail, sentence, subject = self._texts[index]
         if subject is None:
             subject = bytes(self._subjects[HASH_BYTES * index : HASH_BYTES * (index + 1)])
-        return Record(TimeUs(self._times[index]), kind, self._nodes[index], subject, detail)
+        fields = TimeUs(self._times[index]), kind, self._nodes[index], subject, detail
+        return _RewordedRecord(*fields, sentence) if sentence else Record(*fields)
 
-    def append(self, record: Record) -> None:
+    def append(self, record: Record, sentence: str = "") -> None:
         """Add the next record."""
         is_hash = len(record.subject) == HASH_BYTES
-        texts = record.kind, record.detail, None if is_hash else record.subject
+        texts = record.kind, record.detail, sentence, None if is_hash else record.subject
         self._times.append(record.time_us)
         self._nodes.append(record.node)
         self._subjects += record.subject if is_hash else bytes(HASH_BYTES)
@@ -95,8 +122,8 @@ class Records(LazyList[Record]):
         return other
 
 
-_COMMON: Final[dict[tuple[str, str, bytes | None], tuple[str, str, bytes | None]]] = {
-    fields: fields for fields in (("transaction", "", None), ("block", "", None))
+_COMMON: Final[dict[_Texts, _Texts]] = {
+    fields: fields for fields in (("transaction", "", "", None), ("block", "", "", None))
 }
 """Texts that most records share."""
 
@@ -118,14 +145,14 @@ class History:
         self._hash = blake2b(digest_size=32, person=b"chainroom-run")
         self._noted: list[tuple[bytes, Spread | None]] = []  # not yet in the digest
 
-    def append(self, record: Record, evidence: bytes = b"", *, hashed: Record | None = None) -> None:
+    def append(self, record: Record, evidence: bytes = b"", *, sentence: str = "") -> None:
         """Add a record. ``evidence`` enters the digest but is stored elsewhere (arrival tables, command arguments).
 
-        ``hashed`` enters the digest in place of the record, so that a message can be reworded.
+        ``sentence`` is displayed as the reason of a refusal, and stays out of the digest.
         """
         self._settle()
-        self.records.append(record)
-        self._hash.update(encode((hashed or record, hashlib.blake2b(evidence, digest_size=32).digest())))
+        self.records.append(record, sentence)
+        self._hash.update(encode((record, hashlib.blake2b(evidence, digest_size=32).digest())))
         digest = self._hash.digest()
         self.short_digests += digest[:SHORT_DIGEST_BYTES]
         if len(self.records) % ROLLING_EVERY == 0:

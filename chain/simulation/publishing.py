@@ -194,7 +194,7 @@ def on_refusal(world: WorldBase, event: ScheduledEvent) -> None:
     node = NodeId(event.node)
     if item.spread.arrival_us(node) != event.time_us:
         return  # the arrival time has changed
-    world.record(f"refused-{item.kind}", node, item.subject, f"{item.error.rule}: {item.error.message}")
+    world.record_broken_rule(f"refused-{item.kind}", node, item.subject, item.error)
     if item.block is not None:
         assert isinstance(item.error, InvalidBlock)
         world.refusals.blocks.append((world.now_us, node, item.block, item.error))

@@ -33,7 +33,7 @@ from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.consensus.file_messages import copy_message
 from chain.consensus.protocol_file import find_file_name
 from chain.encoding import encode
-from chain.errors import InputRefused, InvalidTransaction, RuleBroken
+from chain.errors import InvalidTransaction, RuleBroken
 from chain.ledger.actions import Action
 from chain.ledger.block import Block
 from chain.ledger.ledger import Ledger
@@ -55,7 +55,7 @@ from chain.simulation.admission import begin_admission, is_active
 from chain.simulation.command_base import BaseCommand, get_node
 from chain.simulation.event_queue import ALL_NODES, LANE_SCENARIO, LANE_TIMER, ScheduledEvent
 from chain.simulation.fault_record import ActiveFault
-from chain.simulation.history import History, Record
+from chain.simulation.history import History
 from chain.simulation.messaging import (
     await_quorum,
     broadcast,
@@ -344,7 +344,7 @@ class World(WorldBase):
                 raise InvalidTransaction("mempool/known", f"transaction {signed.id.hex()[:16]}… is already known")
             self.view(node).check_admissible(signed, self.get_admitted_gas(node))
         except InvalidTransaction as error:
-            self.record("refused-transaction", node, signed.id, f"{error.rule}: {error.message}")
+            self.record_broken_rule("refused-transaction", node, signed.id, error)
             return None
         return self.add_transaction(node, signed)
 
@@ -409,9 +409,7 @@ class World(WorldBase):
 
     def record_refusal(self, command: BaseCommand, error: RuleBroken) -> None:
         """Record a scenario's command that could not be applied."""
-        refusal = partial(Record, self.now_us, "refused-command", get_node(command), b"")
-        hashed = refusal(f"{error.rule}: {error.recorded}") if isinstance(error, InputRefused) else None
-        self.history.append(refusal(f"{error.rule}: {error.message}"), encode(command), hashed=hashed)
+        self.record_broken_rule("refused-command", get_node(command), b"", error, encode(command))
 
     # Arrivals and copies -----------------------------------------------------------------------------------------
 

@@ -163,6 +163,13 @@ class WorldBase(ABC):
         """Append a record to the history at the current time."""
         self.history.append(Record(self.now_us, kind, node, subject, detail), evidence)
 
+    def record_broken_rule(
+        self, kind: str, node: int, subject: bytes, error: RuleBroken, evidence: bytes = b""
+    ) -> None:
+        """Append a refusal to the history at the current time."""
+        record = Record(self.now_us, kind, node, subject, f"{error.rule}: {error.recorded}")
+        self.history.append(record, evidence, sentence="" if error.message == error.recorded else error.message)
+
     def list_hosts(self, original: int | None) -> list[int]:
         """Return the nodes that host a twin of a node."""
         return [host for host, twin in self.twins.items() if twin.original == original]

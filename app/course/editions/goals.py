@@ -161,9 +161,7 @@ def _describe_refused(world: World, since_us: TimeUs, at_us: TimeUs) -> str:
     sent = {at for at, command in iter_commands(world, since_us, at_us) if isinstance(command, c.SubmitTransaction)}
     records = world.history.records if sent else ()
     refused = (record for record in records if record.time_us in sent and record.kind == "refused-transaction")
-    return next(
-        (f"{name_node(world, record.node)} refused it: {record.detail.split(': ')[1]}." for record in refused), ""
-    )
+    return next((f"{name_node(world, record.node)} refused it: {record.reason}." for record in refused), "")
 
 
 def _describe_mempools(world: World, _: TimeUs, at_us: TimeUs, missing: int = 5) -> str:

@@ -37,7 +37,7 @@ def build_event_list(simulation: Simulation, _holders: Holders, at_us: TimeUs) -
             Cell(record.kind.replace("-", " "), tone),  # type: ignore[arg-type]
             Cell(name_node(simulation.world, record.node) if record.node >= 0 else "all", "muted"),
             Cell(shorten_hash(record.subject) if record.subject else ""),
-            Cell(clean(record.detail, 120), "muted"),
+            Cell(clean(record.describe(), 120), "muted"),
         )
 
     fields = (
@@ -72,7 +72,7 @@ def build_event_page(simulation: Simulation, _holders: Holders, index: int, at_u
     record = records[index]
     why = explain_event(simulation.world, index)
     title = record.kind.replace("-", " ")
-    rest = clean(record.detail, 400)
+    rest = clean(record.describe(), 400)
     is_refusal = record.kind.startswith("refused")
     if record.kind.startswith("refused-"):
         fields = build_refused_fields(simulation.world, record, why.rule, why.text)
@@ -124,7 +124,7 @@ def explain_event(world: World, index: int) -> Explanation:
     """Return an explanation of a history record, for refusals the rule and its message."""
     record = world.history.records[index]
     title = record.kind.replace("-", " ")
-    rest = clean(record.detail, 400)
+    rest = clean(record.describe(), 400)
     if record.kind.startswith("refused-") and record.reason:
         return Explanation(title, record.rule, (), clean(record.reason, 400))
     return Explanation(title, "", (), rest or f"At {format_clock(record.time_us)}.")

@@ -278,7 +278,7 @@ def _find_events(world: World, _holders: Holders, query: str, at_us: TimeUs) -> 
 
 
 def _describe_event(record: Record) -> str:
-    return f"{record.kind.replace('-', ' ')} {record.detail}"
+    return f"{record.kind.replace('-', ' ')} {record.describe()}"
 
 
 def _build_event(world: World, record: Record, index: int) -> SearchResult:

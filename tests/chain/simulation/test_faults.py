@@ -248,5 +248,5 @@ def test_a_recorded_refusal_keeps_the_digest_of_its_rules_version(rules_version:
     simulation = build(convert_scenario(table, rules_version), rules_version=rules_version)
     run(simulation, 2)
     (refusal,) = (record for record in simulation.history.records if record.kind == "refused-command")
-    assert refusal.detail.startswith("command/stop: There is no place called 'n00-n01'")
+    assert refusal.describe().startswith("command/stop: There is no place called 'n00-n01'")
     assert simulation.compute_digest().startswith(digest)
