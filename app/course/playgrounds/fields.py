@@ -9,7 +9,7 @@ Values = Mapping[str, str]
 
 
 class OutputLine(NamedTuple):
-    """A line of output."""
+    """A line of output. Old lessons' goals read its label and the first word of its text, so don't reword those."""
 
     label: str
     text: str

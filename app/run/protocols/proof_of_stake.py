@@ -54,7 +54,7 @@ EVENTS: Final[dict[str, tuple[EventKind, str]]] = {
     "entering": ("queued", "waits to become a validator"),
     "queued": ("queued", "waits to become a validator"),
 }
-"""The event when a validator reaches a status."""
+"""The event when a validator reaches a status. Old lessons' goals read the texts, so don't reword them."""
 
 
 def get_standing(validator: ValidatorRecord, epoch: int) -> str:

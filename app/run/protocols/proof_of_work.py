@@ -50,7 +50,7 @@ def _add_retarget(board: Board) -> None:
 
 
 def find_events(_: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
-    """Yield significant changes of difficulty."""
+    """Yield significant changes of difficulty. Old lessons' goals read the text, so don't reword it."""
     change = (
         100 * compute_work(decode_compact(record.state.bits)) // compute_work(decode_compact(parent.state.bits)) - 100
     )

@@ -210,7 +210,7 @@ PRESENTATION: Final = Presentation(
     seal="term and leader's signature; the majority cannot be verified",
     describe_weight=lambda record: ("term, index", f"{record.state.term}, {record.state.index}"),
     describe_cost=_describe_majority,
-    find_events=lambda _world, parent, record: (
+    find_events=lambda _world, parent, record: (  # old lessons' goals read this text, so don't reword it
         [ProtocolEvent(int(record.origin), "leader", f"leads, in term {record.state.term}")]
         if parent.state.term != record.state.term
         else []

@@ -34,6 +34,7 @@ def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Itera
     for index, (old, new) in enumerate(zip(parent.state.powers, record.state.powers, strict=True)):
         node = validators[index].node
         if index in record.state.convicted and old:
+            # Old lessons' goals read these texts, so don't reword them.
             yield ProtocolEvent(node, "slashed", "lost its seat: it contradicted itself")
         elif old and not new:
             yield ProtocolEvent(node, "left", "has left")

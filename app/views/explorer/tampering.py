@@ -211,7 +211,10 @@ _LINKS: Final = Explanation(
 
 
 def build_cost(copy: StoredCopy, node: int, at_us: TimeUs) -> tuple[NamedValue, ...]:
-    """Return the cost of re-mining so far and in total: hashes, time and energy."""
+    """Return the cost of re-mining so far and in total: hashes, time and energy.
+
+    Old lessons' goals read each label and the first word of each value, so grading depends on their wording.
+    """
     world = copy.world
     refused = len(list_refused(copy))
     broken = sum(not copy.get_opinion(index).is_linked for index in range(len(copy.blocks)))
@@ -249,6 +252,7 @@ def build_cost(copy: StoredCopy, node: int, at_us: TimeUs) -> tuple[NamedValue, 
 
 
 def _build_work(key: str, label: str, hashes: int, rate: int, tone: Tone) -> NamedValue:
+    # Old lessons' goals take what precedes " at its" as an answer, so don't reword it.
     span = f"{format_span(hashes * SECOND // rate)} at its rate" if rate else "it has no hash rate"
     return NamedValue(key, label, format_hashes(hashes), tone, note=span[:24])
 
