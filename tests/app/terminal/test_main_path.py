@@ -177,7 +177,7 @@ def make_wallet(user: Newcomer) -> None:
     user.press_button("[1] 12 words", "step 2/4")
     user.press_button("Reveal or mask", r"12 [a-z]+ ")
     words = read_words(terminal.wait_until(lambda shown: len(read_words(shown)) == 12, "the words stayed masked"))
-    user.press_button("I have written them down", "[↵] Check")
+    user.press_button("I have written them down", r"\[↵\] Check")
     asked = terminal.wait_until(lambda shown: len(re.findall(r"word \d+ ", shown)) == 3, "no three words")
     user.fill({f"word {number}".ljust(22): words[int(number)] for number in re.findall(r"word (\d+) ", asked)})
     user.press_button("[↵] Check", "step 4/4")
@@ -226,7 +226,7 @@ def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp
         assert "25 CR to Omar" in switch(user, protocol, other)
         terminal.wait_for("→ Omar")
 
-        user.choose_in_menu("Save the run", "[↵] Save")
+        user.choose_in_menu("Save the run", r"\[↵\] Save")
         user.fill({"name": "my first run"})
         user.press_button("[↵] Save", NO_DIALOG)
         user.choose_in_menu("Replay or open a run", "your network")
