@@ -38,6 +38,7 @@ from app.base.storage.atomic import (
     write_whole,
 )
 from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageBusy, StorageError
+from app.base.storage.paths import make_absolute
 from chain.errors import ChainroomError
 
 T = TypeVar("T")
@@ -141,7 +142,7 @@ def change_database(
     Raises StorageBusy if the lock is not free within ``timeout_s`` seconds, DamagedFile, NewerFile, StorageError. The
     file is then unchanged.
     """
-    path = path.resolve()  # replace the target of a symbolic link, not the link
+    path = make_absolute(path).resolve()  # replace the target of a symbolic link, not the link
     make_directory(path.parent)
     with lock_file(path, timeout_s):
         try:
@@ -232,7 +233,7 @@ def delete_database(path: Path, on_notice: Notice = log_notice) -> None:
 
 def set_aside(path: Path, mark: str = "damaged") -> Path:
     """Rename a file and its backup to make way for a new one. Return the new name. Raises StorageError."""
-    path = path.resolve()
+    path = make_absolute(path).resolve()
     kept = get_free_name(path, mark)
     with lock_file(path), explain_errors(path, "cannot be set aside: %s"):
         for old, new in ((backup_of(path), backup_of(kept)), (path, kept)):
@@ -243,7 +244,7 @@ def set_aside(path: Path, mark: str = "damaged") -> Path:
 
 def replace_file(new: Path, path: Path, mark: str) -> Path:
     """Replace a file atomically with another. Return the old one's new name. Raises StorageError."""
-    path = path.resolve()
+    path = make_absolute(path).resolve()
     kept = get_free_name(path, mark)
     with lock_file(path), explain_errors(path, "cannot be replaced: %s"):
         keep_copy(path, kept)
@@ -255,7 +256,7 @@ def replace_file(new: Path, path: Path, mark: str) -> Path:
 
 def follow_links(path: Path) -> Path:
     """Return the file that a path leads to. Unlike ``Path.resolve``, this doesn't fail on links in a circle."""
-    return Path(os.path.realpath(path))
+    return Path(os.path.realpath(make_absolute(path)))
 
 
 def backup_of(path: Path) -> Path:

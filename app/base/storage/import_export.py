@@ -8,7 +8,7 @@ from typing import Final
 
 from app.base.storage import texts
 from app.base.storage.atomic import make_directory, write_new
-from app.base.storage.paths import get_home
+from app.base.storage.paths import get_home, make_absolute
 from chain.errors import InvalidInput
 
 READ_LIMIT_BYTES: Final = 16 * 1024 * 1024
@@ -45,10 +45,10 @@ def read_text(path: str) -> str:
 
 
 def read_path(text: str) -> Path:
-    """Parse a typed path. Raises InvalidInput."""
+    """Parse a typed path. Raises InvalidInput, StorageError."""
     if not text.strip() or re.search(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]", text.strip()):
         raise InvalidInput("file", text, "the path of a file, such as ~/labels.jsonl, of printable characters")
     try:
-        return texts.find_path(text.strip()).absolute()
+        return make_absolute(texts.find_path(text.strip()))
     except RuntimeError:
         raise InvalidInput("file", text, "a path whose ~ refers to an existing user") from None

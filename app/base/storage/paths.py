@@ -17,6 +17,8 @@ from pathlib import Path
 from app.base.storage.errors import StorageError
 
 _ROOT = Path(__file__).resolve().parents[3]
+_chosen_folders: dict[Path, Path] = {}
+"""Where the folders that the user has chosen were last found."""
 
 
 def expand_home(path: str | Path) -> Path:
@@ -26,10 +28,32 @@ def expand_home(path: str | Path) -> Path:
     return Path(os.path.expanduser(path) if is_known else path)
 
 
+def make_absolute(path: Path) -> Path:
+    """Return a path from the root. Raises StorageError if it is relative to a working folder that has been deleted."""
+    try:
+        return path.absolute()
+    except OSError:
+        raise StorageError(
+            "cannot be found, because the working folder has been deleted. Use a full path", path
+        ) from None
+
+
+def _locate_chosen(folder: str | Path) -> Path:
+    """Return a folder for user files, which must not get lost if the working folder is deleted meanwhile."""
+    path = expand_home(folder)
+    try:
+        _chosen_folders[path] = make_absolute(path)
+    except StorageError:
+        if path not in _chosen_folders:
+            raise
+        return Path(os.path.normpath(_chosen_folders[path]))  # “..” no longer leads out of the deleted folder
+    return _chosen_folders[path]
+
+
 def get_home() -> Path:
     """Return the directory of all user files. It need not exist."""
     if chosen := os.environ.get("CHAINROOM_HOME"):
-        return expand_home(chosen).absolute()
+        return _locate_chosen(chosen)
     from platformdirs import user_data_path
 
     return user_data_path("chainroom", appauthor=False)
@@ -47,7 +71,7 @@ def get_cache() -> Path:
 def get_saves(option: Path | None = None) -> Path:
     """Return the directory of the user's saved runs. ``option`` is the value of ``--saves``. Raises StorageError."""
     chosen = option or os.environ.get("CHAINROOM_SAVES")
-    path = expand_home(chosen).absolute() if chosen else get_home() / "saves"
+    path = _locate_chosen(chosen) if chosen else get_home() / "saves"
     for ancestor in (path, *path.parents):
         if ancestor.is_file():
             advice = "Choose one with --saves, CHAINROOM_SAVES or CHAINROOM_HOME"

@@ -9,6 +9,8 @@ from types import ModuleType
 import pytest
 
 from app.base.storage import paths
+from app.base.storage.errors import StorageError
+from app.base.storage.import_export import read_text, write_text
 
 
 @pytest.fixture(autouse=True)
@@ -80,3 +82,17 @@ def test_finds_a_site_built_after_the_installation(tmp_path: Path, monkeypatch: 
     (shipped / "try").mkdir()
     assert paths.get_shipped_site() == shipped / "try"
     assert paths.list_site_folders() == [shipped / "try", source / "try"]
+
+
+@pytest.mark.needs("deletion of open files")
+def test_survives_the_deletion_of_the_working_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "work").mkdir()
+    monkeypatch.chdir(tmp_path / "work")
+    monkeypatch.setenv("CHAINROOM_HOME", "../data")
+    saves = paths.get_saves().resolve()
+    (tmp_path / "work").rmdir()
+    assert paths.get_saves() == saves
+    for use in read_text, lambda path: write_text(path, ""), lambda path: paths.get_saves(Path(path)):
+        with pytest.raises(StorageError, match="working folder has been deleted"):
+            use("notes")
+    assert read_text(str(write_text(str(tmp_path / "notes"), "kept"))) == "kept"
