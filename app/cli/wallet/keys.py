@@ -19,7 +19,7 @@ from app.base.storage.auto_lock import Unlocked
 from app.base.storage.errors import ExistingFile
 from app.base.storage.keystore import Keystore
 from app.base.storage.passwords import check_password
-from app.base.storage.wallet_files import check_name_is_free, choose_path, get_free_path
+from app.base.storage.wallet_files import check_name_is_free, choose_path, get_free_path, list_quietly, name_twins
 from app.cli.base import json_option, note, print_result, print_text, saves_option
 from app.cli.scenario_options import protocol_file_option
 from app.cli.secrets import (
@@ -221,6 +221,8 @@ def restore_wallet(
         fields["found"] = [get_fields(other) for other in found]
         lines += [*map(name_account, found), describe_found(found)]
     print_result(as_json, fields, *lines)
+    if not as_json and (twins := name_twins(list_quietly(keystore.path.parent), keystore.path)):
+        note(f"This wallet shows the same coins as {twins}, because the account is the same.")
     if world is None and not as_json:
         note("This is the phrase's first account. Restoring with --run NAME also finds those used in a saved run.")
     if not as_json:

@@ -29,7 +29,7 @@ from app.run.payments.income_words import describe_income, describe_outcome, nam
 from app.run.payments.payment import Payment, TokenAmount, format_change, format_signed, read_payment
 from app.run.payments.transaction_words import AT_RISK, describe_risk, describe_why, name_approval, name_state
 from app.views.wallet.balances import AccountView
-from app.views.wallet.batch_payments import FindAddress, ParsedPayments, parse_payments
+from app.views.wallet.batch_payments import FindAddress, ParsedPayments, check_fits_block, parse_payments
 from app.views.wallet.payment_history import GetLabel, build_csv, describe_other, filter_payments, unfold
 from app.views.wallet.payments import Payments, build_action
 from app.views.wallet.wallet import Wallets
@@ -225,6 +225,7 @@ def send_coins(
         reading = _read_many(to, many, run.read_ledger(), find_address)
         check_memo(memo)
         transfers = [replace(payment, memo=payment.memo or memo) for payment in reading.payments]
+        check_fits_block(transfers, run.read_ledger())
         print_list(transfers, reading.warnings, wallets.get_holders(open_run().world))
         action = build_action(transfers)
     else:

@@ -40,17 +40,17 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
 from app.terminal.widgets.workers import start_worker
-from app.views.wallet.batch_payments import parse_payments
+from app.views.wallet.batch_payments import check_fits_block, parse_payments
 from app.views.wallet.multisig_proposals import (
     MultisigProposal,
     build_proposal,
     combine,
     finish,
-    format_proposal,
     parse_proposal,
 )
 from app.views.wallet.payment_history import describe_other
 from app.views.wallet.payments import Draft, build_action
+from app.views.wallet.proposal_obstacles import find_obstacle
 from app.views.wallet.scheduled_payments import Scheduled
 from chain.errors import ChainroomError, InvalidTransaction, describe_error
 from chain.ledger.actions import Transfer
@@ -196,6 +196,7 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
             if reading.bad_line:
                 dialog.area.move_cursor((reading.bad_line - 1, 0))
             raise ChainroomError((*reading.problems, "Enter at least one line, such as: Omar, 2.5, lunch")[0])
+        check_fits_block(reading.payments, app.ledger, account.authority or b"")
         if reading.notes:
             app.show_notice("\n".join(reading.notes), "warning")
         action = build_action(reading.payments)
@@ -302,10 +303,7 @@ async def list_scheduled(app: WalletProgram) -> None:
 async def open_proposal(app: WalletProgram) -> None:
     """Open a partially signed payment and continue collecting signatures."""
     kept = app.wallets.unsent.list_all(app.ledger)
-    if len(kept) > 1:
-        proposal = await _choose_proposal(app, kept)
-    else:
-        proposal = await _ask_proposal(app, text=format_proposal(kept[0]) if kept else "")
+    proposal = await _choose_proposal(app, kept) if kept else await _ask_proposal(app)
     if proposal is not None:
         await collect_signatures(app, proposal)
 
@@ -324,6 +322,8 @@ async def _choose_proposal(app: WalletProgram, kept: Sequence[MultisigProposal])
             title = f"{phrase.verb} {phrase.object}"
         sender = holders.describe(proposal.policy.address)
         note = f"from {sender}, {len(proposal.signatures)} of {proposal.policy.threshold} signatures"
+        if obstacle := find_obstacle(proposal, app.payments):
+            note = f"{obstacle.label} · {note}"
         choices.append(Choice(str(index), title, note))
     choices.append(Choice("other", "Open another one", "from pasted text or a file"))
     chosen = await app.push_screen_wait(ChoiceDialog("Partially signed payments", choices))
@@ -333,7 +333,7 @@ async def _choose_proposal(app: WalletProgram, kept: Sequence[MultisigProposal])
 
 
 async def _ask_proposal(
-    app: WalletProgram, known: MultisigProposal | None = None, *, text: str = "", is_file: bool = False
+    app: WalletProgram, known: MultisigProposal | None = None, *, is_file: bool = False
 ) -> MultisigProposal | None:
     """Ask for a partially signed payment as text or file, and merge its signatures into ``known``."""
 
@@ -346,7 +346,7 @@ async def _ask_proposal(
     if not is_file:
         lead = f"Paste the full text, from {{ to }}. To open a file instead, leave this empty and press {SUBMIT_KEY}."
         dialog = TextDialog(
-            title=title, lead=lead, text=text, button="Open", act=lambda text: read(text) if text.strip() else "file"
+            title=title, lead=lead, text="", button="Open", act=lambda text: read(text) if text.strip() else "file"
         )
         result = await app.push_screen_wait(dialog)
     if is_file or result == "file":

@@ -1,6 +1,7 @@
 """The dialog that shows a multisig payment and the signatures that it has collected."""
 
 from collections.abc import Iterator, Sequence
+from typing import Any, Final
 
 from textual.widgets import Static
 
@@ -16,6 +17,9 @@ from app.views.wallet.multisig_proposals import (
     MultisigProposal,
     format_proposal,
 )
+from app.views.wallet.proposal_obstacles import find_obstacle
+
+_MAIN_BUTTON: Final[dict[str, Any]] = {"classes": "entry", "variant": "primary"}
 
 
 class ProposalDialog(Dialog):
@@ -30,12 +34,7 @@ class ProposalDialog(Dialog):
         self.proposal = proposal
         self._names = tuple(names)
         self._can_sign = can_sign
-        if not proposal.missing_count:
-            next_step = "send"
-        elif can_sign:
-            next_step = "sign"
-        else:
-            next_step = "copy"
+        self._obstacle = find_obstacle(proposal, app.payments)
         actions = (
             ("Sign", self._sign, self.SIGN_KEY, "sign"),
             ("Copy", self._copy, "y", "copy"),
@@ -43,14 +42,13 @@ class ProposalDialog(Dialog):
             ("Paste", lambda _: "more", "p", "more"),
             ("Read", lambda _: "file", "f", "file"),
         )
-        buttons = [
-            FormButton(title, act, key, id=name, classes="entry" if name == next_step else "")
-            for title, act, key, name in actions
-        ]
+        next_step = "sign" if can_sign else "copy"
+        buttons = []
+        for title, act, key, name in actions:
+            options = _MAIN_BUTTON if proposal.missing_count and name == next_step else {}
+            buttons.append(FormButton(title, act, key, id=name, **options))
         if proposal.signatures:
             buttons.append(FormButton("Delete", self._ask_to_delete, id="delete"))
-        problem = problem or self._describe_used_nonce(app)
-        said = Static(problem or self._describe_next(), classes="lead wrong" if problem else "lead good", markup=False)
         rows = [self._build_sender(app), *build_review(app, proposal.transaction), *self._build_signers()]
         if app.wallets.unsent.list_rivals(proposal):
             nonce = proposal.transaction.nonce
@@ -66,11 +64,11 @@ class ProposalDialog(Dialog):
                 title="Partially signed payment",
                 lead="",
                 fields=fields,
-                button="Send",
-                act=self._send,
+                button="" if proposal.missing_count else "Send",
+                act=lambda _: "send",
                 others=buttons,
                 width=84,
-                last=[said],
+                last=[self._build_status(problem)],
             )
         )
 
@@ -79,11 +77,6 @@ class ProposalDialog(Dialog):
             raise Refused("This wallet has no other keys that can sign this payment.")
         return "sign"
 
-    def _send(self, _: Values) -> str:
-        if self.proposal.missing_count:
-            raise Refused(self._describe_next())
-        return "send"
-
     def _ask_to_delete(self, _: Values) -> Form:
         lead = (
             "This deletes the payment and its signatures from your unsent payments. "
@@ -91,13 +84,16 @@ class ProposalDialog(Dialog):
         )
         return Form("Delete this payment?", lead, button="Delete", act=lambda _: "delete", variant="error")
 
-    def _describe_used_nonce(self, app: WalletProgram) -> str:
-        """Return a warning if the payment's nonce is already used; otherwise an empty text."""
-        nonce = self.proposal.transaction.nonce
-        state = app.payments.world.view(app.payments.node, app.run_shown.cursor_us).get_account_state()
-        if nonce < state.get_account(self.proposal.policy.address).nonce:
-            return f"This account has already used nonce {nonce}, so your node would refuse this payment."
-        return ""
+    def _build_status(self, problem: str) -> Static:
+        """Return the line above the buttons. Only a payment with nothing in its way is called ready."""
+        obstacle = self._obstacle
+        if problem:
+            return Static(problem, classes="lead wrong", markup=False)
+        if obstacle is None:
+            return Static(self._describe_next(), classes="lead good", markup=False)
+        if obstacle.is_refused:
+            return Static(obstacle.text, classes="lead wrong", markup=False)
+        return Static(f"{obstacle.text} {self._describe_next()}", classes="lead", markup=False)
 
     def _copy(self, _: Values) -> None:
         copy_text(self.app, format_proposal(self.proposal), "the partially signed payment")
@@ -122,7 +118,7 @@ class ProposalDialog(Dialog):
     def _describe_next(self) -> str:
         missing = self.proposal.missing_count
         if not missing:
-            return "The payment has enough signatures and is ready to send."
+            return f"The payment has enough signatures{'' if self._obstacle else ' and is ready to send'}."
         who = "One signature is" if missing == 1 else f"{missing} signatures are"
         if self._can_sign:
             return f"{who} missing. Press {self.SIGN_KEY} to sign with this wallet's keys."

@@ -9,12 +9,12 @@ The rules are frozen, since scripts rely on them. ``tests/app/views/wallet/payme
 
 import csv
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import cache, partial
 from itertools import islice
 from typing import Final, NamedTuple
 
-from app.base.formatting import read_amount
+from app.base.formatting import plural, read_amount
 from app.base.storage.list_table import MAX_COLUMNS, WrittenRow
 from app.base.text import clean
 from app.run.advice import explain_mistake
@@ -25,13 +25,16 @@ from app.views.wallet.payment_columns import (
     UnclearHeading,
     find_amounts,
     find_columns,
+    find_currencies,
     is_heading,
 )
 from app.views.wallet.payment_rows import join_lines, list_doubtful_lines, list_readings, read_rows
 from chain.errors import ChainroomError, InvalidInput
-from chain.ledger.actions import MAX_TRANSFERS, Transfer
+from chain.ledger.actions import MAX_TRANSFERS, Batch, Transfer
+from chain.ledger.fees import compute_intrinsic_gas
+from chain.ledger.multisig import Policy
 from chain.ledger.parameters import LedgerParameters
-from chain.units import Address
+from chain.units import COIN_SYMBOL, Address
 from chain.wording import end_sentence
 
 FindAddress = Callable[[str], Address]
@@ -39,6 +42,7 @@ FindAddress = Callable[[str], Address]
 _AMOUNT_START: Final = re.compile(r"\D{0,4}\d")
 _AMOUNT_END: Final = re.compile(r"(\d{3}\.\d+|\d+)(?=$|[\s€$£]|(cr|coins?|euros?|eur|usd)\b)", re.IGNORECASE)
 """What may be the rest of an amount after its comma."""
+_COIN_NAMES: Final = ("", COIN_SYMBOL.casefold(), "coin", "coins", "native")
 _SEARCHED_CELLS: Final = 40
 """How many cells of a row are looked up as names before its columns are known."""
 
@@ -152,6 +156,19 @@ def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameter
         return ParsedPayments((), (str(error),), bad_line=error.line)
 
 
+def check_fits_block(payments: Sequence[Transfer], ledger: LedgerParameters, authority: bytes | Policy = b"") -> None:
+    """Raise ChainroomError if a list needs more gas than a block has. Any part of the size that it advises fits."""
+    heaviest = sorted(payments, key=lambda payment: payment.payload_size, reverse=True)
+    size = len(payments)
+    while size > 1 and compute_intrinsic_gas(Batch(tuple(heaviest[:size])), authority) > ledger.gas_limit:
+        size -= 1
+    if size < len(payments):
+        raise ChainroomError(
+            f"These {len(payments)} payments don't fit in one block. "
+            f"Split them into lists of at most {plural(size, 'payment')}."
+        )
+
+
 def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
     resolve = cache(partial(_resolve, find_address=find_address))
     quoted = read_rows(text, lambda cells: _has_payment(cells, resolve) or is_heading(cells[:MAX_COLUMNS]))
@@ -193,10 +210,11 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
             is_first = heading is None and row is rows[0]
             may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.written)
             advice = " If this is a heading, begin it with # or name a column “amount”." if may_be_heading else ""
-            problems[row.line] = f"line {row.line}: {end_sentence(explain_mistake(error, 40))}{advice}"
+            reason = _explain_swap(row, layout, resolve) or end_sentence(explain_mistake(error, 40))
+            problems[row.line] = f"line {row.line}: {reason}{advice}"
     if problems:
         return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems))
-    warnings += [*layout.warnings, *_warn_of_commas(rows, layout)]
+    warnings += [*layout.warnings, *_warn_of_commas(rows, layout), *_warn_of_currencies(rows, layout)]
     return ParsedPayments(tuple(payments), (), tuple(notes), warnings=tuple(warnings))
 
 
@@ -209,9 +227,44 @@ def _warn_of_commas(rows: list[WrittenRow], layout: _Layout) -> list[str]:
     number = clean(layout.find_cut_amount(first), 40)
     amount = layout.pick(first)[1]
     text = f"Line {first.line} pays {amount}, not {number}. If you meant one number, use the format 1000 or 2.5."
-    if others:
-        text += f" Also check {'lines' if others[1:] else 'line'} {', '.join(str(row.line) for row in others)}."
-    return [text]
+    return [text + _name_others(others)]
+
+
+def _warn_of_currencies(rows: list[WrittenRow], layout: _Layout) -> list[str]:
+    """Return one warning for all rows that name a token or a currency other than the coin, if there are any."""
+    columns = [column for column in find_currencies(layout.heading) if column not in layout.columns[:2]]
+
+    def find_currency(row: WrittenRow) -> str:
+        cells = (row.cells[column] for column in columns if column < len(row.cells))
+        return next((cell for cell in cells if cell.strip().casefold() not in _COIN_NAMES), "")
+
+    foreign = [row for row in rows if find_currency(row)]
+    if not foreign:
+        return []
+    first, *others = foreign
+    text = (
+        f"Line {first.line} names “{clean(find_currency(first), 64)}”, but coins ({COIN_SYMBOL}) will be paid. "
+        "A list can't pay tokens or other currencies."
+    )
+    return [text + _name_others(others)]
+
+
+def _name_others(rows: list[WrittenRow]) -> str:
+    if not rows:
+        return ""
+    return f" Also check {'lines' if rows[1:] else 'line'} {', '.join(str(row.line) for row in rows)}."
+
+
+def _explain_swap(row: WrittenRow, layout: _Layout, resolve: Resolve) -> str:
+    """Return advice for a row whose recipient and amount have changed places; otherwise nothing."""
+    recipient, amount, _ = layout.pick(row)
+    if not (amount and NUMBER.fullmatch(recipient)) or NUMBER.fullmatch(amount):
+        return ""
+    if resolve(recipient) and not resolve(amount):  # a recipient may be called by a number
+        return ""
+    if layout.columns.recipient < layout.columns.amount:
+        return "Put the recipient first, then the amount."
+    return "Put the amount first, then the recipient, as in the heading."
 
 
 def _split_at_stray_quotes(rows: list[WrittenRow], resolve: Resolve) -> tuple[list[WrittenRow], list[str]]:

@@ -30,6 +30,10 @@ RECIPIENT: Final = (
     r"destinat[aá]rio|benefici[aá]rio|ontvanger|mottagare|odbiorca|příjemce|alıcı|получатель|宛先|收款人|받는 사람"
 )
 PERSON: Final = r"names?|who|whom|person|contact|student|employee|nom|nombre|nome|naam|namn|имя|名前|姓名|이름"
+CURRENCY: Final = (
+    r"tokens?|currency|currencies|ccy|assets?|coin|symbol|ticker|"
+    r"währung|devise|moneda|moeda|valuta|валюта|通貨|货币|币种"
+)
 FILLER: Final = r"pay|paid|payment|send|transfer|full|of|the|s|in|cr"
 """Words that don't change what a heading means, as in “Pay to”."""
 NUMBER: Final = re.compile(r"(?!\d+\.\d\d?\.\d)\W{0,2}([A-Z]{2,3} )?\d[\d\s.,'’]*(\W{1,2}|[^\W\d]{1,5}|[Ee][+-]?\d+)?")
@@ -98,6 +102,11 @@ def find_amounts(cells: Sequence[str]) -> list[int]:
     if _find_named(cells, f"{AMOUNT}|{UNSPACED_AMOUNT}", "to"):
         return plain
     return sorted({*plain, *_find_named(cells, FACTOR)}) if plain else mentions
+
+
+def find_currencies(titles: Sequence[str]) -> list[int]:
+    """Return the columns that may say what is to be paid, such as “Token address”."""
+    return [column for column, title in enumerate(titles) if re.search(rf"\b({CURRENCY})\b", fold_heading(title))]
 
 
 def _choose_amount(titles: Sequence[str], get_column: GetColumn) -> tuple[int, list[str]]:

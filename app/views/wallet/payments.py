@@ -225,7 +225,7 @@ class Payments:
         account = draft.account
         action = draft.transaction.action
         if draft.is_replacement:
-            return draft._replace(problem=self._find_problem(draft.transaction, account.address, 0))
+            return draft._replace(problem=self.find_problem(draft.transaction, account.address))
         fees = self.get_fees(account, action, draft.transaction.gas_limit)
         choice = next((fee for fee in fees if fee.name == draft.choice.name), draft.choice)
         if draft.is_max and isinstance(action, Transfer):
@@ -300,13 +300,14 @@ class Payments:
         if choice.gas_limit < least:  # the fee estimate assumed a shorter memo or a recipient without code
             choice = replace(choice, gas_limit=least)
         transaction = choice.build_transaction(self.world, account.authority, nonce, action)
-        problem = self._find_problem(transaction, account.address, committed)
-        waits = problem is not None and self._find_problem(transaction, account.address, 0) is None
+        problem = self.find_problem(transaction, account.address, committed)
+        waits = problem is not None and self.find_problem(transaction, account.address) is None
         return Draft(
             account=account, node=self.node, transaction=transaction, choice=choice, problem=problem, waits=waits
         )
 
-    def _find_problem(self, transaction: Transaction, sender: Address, committed: int) -> InvalidTransaction | None:
+    def find_problem(self, transaction: Transaction, sender: Address, committed: int = 0) -> InvalidTransaction | None:
+        """Return why the node would refuse a transaction, judged by its chain alone."""
         world = self.world
         at_us = self.session.cursor_us
         view = world.view(self.node, at_us)

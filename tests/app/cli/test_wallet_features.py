@@ -222,6 +222,35 @@ def test_a_script_sees_its_list_only_on_standard_error(
     assert "Line 1 pays 12" in result.stderr
 
 
+def test_the_advice_on_a_list_can_be_followed(
+    chainroom: Chainroom, check_failure: CheckFailure, do: Do, restored: str, tmp_path: Path
+) -> None:
+    assert chainroom("run", "classroom", "--until", "10s", "--save", "small").exit_code == 0
+    do("send", "Main", "100", "--faucet", "--run", "small", "--for", "2m")
+
+    def send(text: str, *options: str) -> Result:
+        (tmp_path / "list.csv").write_text(text)
+        arguments = ("--many", tmp_path / "list.csv", "--run", "small", "--for", "3m", "--password-stdin", *options)
+        return chainroom("wallet", "send", *arguments, stdin=PASSWORD)
+
+    check_failure(send("5,Omar"), "line 1: Put the recipient first")
+    assert "paid to Omar" in send("Omar,5").stdout
+    check_failure(send("Omar,0.1\n" * 46), "Split them into lists of at most 45 payments.")
+    assert "paid to Omar" in send("Omar,0.1\n" * 45).stdout
+    memo = ("--memo", "for the school trip in the second week of May")
+    size = int(re.findall(r"at most (\d+)", send("Omar,0.1\n" * 45, *memo).stderr)[0])
+    assert "paid to Omar" in send("Omar,0.1\n" * size, *memo).stdout
+    in_tokens = send("Recipient,Token,Amount\nOmar,PZZ,5")
+    assert "coins (CR) will be paid" in in_tokens.stderr
+    assert "sent 5 CR" in in_tokens.stdout
+
+
+def test_restoring_a_phrase_again_names_its_other_wallet(chainroom: Chainroom, restored: str) -> None:
+    restore = ("wallet", "restore", "--password-stdin", "--words-stdin", "--name")
+    assert "same coins as" in chainroom(*restore, "Twin", stdin=f"{PASSWORD}\n{WORDS}").stderr
+    assert "same coins as" not in chainroom(*restore, "Other", stdin=f"{PASSWORD}\n{OTHER_WORDS}").stderr
+
+
 def test_a_scheduled_payment_waits_until_its_time(
     do: Do, run: str, chainroom: Chainroom, check_failure: CheckFailure
 ) -> None:

@@ -191,3 +191,20 @@ def test_padding_does_not_hide_the_title_of_the_amounts() -> None:
 def test_the_warning_names_the_second_of_two_lines_with_a_doubtful_comma() -> None:
     [warning] = read("Omar,2,50 rent\nInes,5,rent\nInes,1,5 kg").warnings
     assert warning.endswith("Also check line 3.")
+
+
+@pytest.mark.parametrize("title", ["Token", "Currency", "token_address", "Currency code", "Währung"])
+def test_warns_that_coins_are_paid_instead_of_another_currency(title: str) -> None:
+    reading = read(f"Recipient,{title},Amount\nOmar,cr,1\nOmar,PZZ,5\nInes,,2\nInes,€,3")
+    assert (reading.amount, reading.problems) == (11 * COIN, ())
+    assert reading.warnings == (
+        "Line 3 names “PZZ”, but coins (CR) will be paid. A list can't pay tokens or other currencies. "
+        "Also check line 5.",
+    )
+    assert not read(f"Recipient,Amount,{title}\nOmar,1,CR\nInes,2").warnings
+
+
+@pytest.mark.parametrize("recipient", ["Omar", "Omr", encode_address(NAMES["Omar"])])
+def test_says_to_put_the_recipient_first(recipient: str) -> None:
+    assert read(f"5,{recipient}").problems == ("line 1: Put the recipient first, then the amount.",)
+    assert "Put the amount first" in read(f"Amount,Recipient\n1,Ines\n{recipient},5").problems[0]

@@ -617,7 +617,8 @@ async def test_two_wallets_pay_from_a_multisig_account(home: Path, size: tuple[i
         await player.see("memo       rent", "amount     5 CR", "2 of 2 signatures")
         await player.see("○ missing", "Maya (this wallet)", "another signer")
         await player.press("s")
-        await player.see("✔ signed", "One signature is missing")
+        await player.see("✔ signed", "One signature is missing", "enter copy")
+        assert [button.title for button in player.app.screen.form.buttons if button.variant == "primary"] == ["Copy"]
         await player.press("w")
         await player.expect(Dialog)
         await fill(player, str(home / "half.json"))
@@ -630,6 +631,8 @@ async def test_two_wallets_pay_from_a_multisig_account(home: Path, size: tuple[i
         wallets.switch(wallets.list_wallets()[1])
         wallets.unlock(Secret(PASSWORD))
         await choose(player, "open_proposal")
+        await player.see("1 of 2 signatures")
+        await player.press("end", "enter")
         await write(player, (home / "half.json").read_text())
         await player.expect(ProposalDialog)
         await player.see("Omar (this wallet)")

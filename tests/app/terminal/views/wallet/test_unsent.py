@@ -1,6 +1,7 @@
 """A partially signed payment is kept until it is sent or deleted."""
 
 import pytest
+from msgspec.structs import replace
 
 from app.base.storage.errors import StorageError
 from app.terminal.shell.forms import Dialog
@@ -65,9 +66,17 @@ async def test_other_payments_leave_a_signed_one_alone(home):
         await player.sign()
         assert list_stored(player, home) == [8]
 
+        await choose(player, "open_proposal")
+        await player.see("8 CR to Baker", "nonce taken")
+        await player.press("enter")
+        await player.see("A waiting payment from this account has taken nonce 0", "refuse this one")
+        assert "ready to send" not in player.text
+        await player.press("escape")
+
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
         await choose(player, "open_proposal")
-        await player.press("f2")
+        await player.see("nonce used")
+        await player.press("enter")
         await player.see("already used nonce 0")
         await player.click("Delete")
         await player.see("Delete this payment?")
@@ -81,6 +90,7 @@ async def test_a_refused_payment_and_an_unreadable_file_are_kept(home):
     async with play_with_coins(home) as player:
         await fund_multisig(player)
         await sign_payment(player, "500")
+        await player.see("Your node would refuse this payment now")
         proposal = player.app.screen.proposal
         await player.press("enter")
         await player.until(lambda: not isinstance(player.app.screen, ProposalDialog))
@@ -105,6 +115,35 @@ async def test_cancelling_a_multisig_list_shows_all_its_payments(home):
         await player.see("→ Sam")
         await player.press("x")
         await player.see("cancels    4 CR to Baker", "9 CR to Sam")
+        await player.press("s")
+        await player.see("would replace it", "[↵] Send")
+        assert "ready to send" not in player.text
+
+
+async def test_a_payment_of_another_chain_is_not_ready(home):
+    async with play_with_coins(home) as player:
+        await fund_multisig(player)
+        await sign_payment(player, "8")
+        await player.see("ready to send")
+        own = player.app.screen.proposal
+        await player.press("escape")
+        wallets = player.app.wallets
+        transaction = replace(own.transaction, chain_id=own.transaction.chain_id + 1)
+        wallets.unsent.remove(own)
+        wallets.unsent.keep(wallets.sign_proposal(own._replace(transaction=transaction, signatures=())))
+        await choose(player, "open_proposal")
+        await player.see("8 CR to Baker", "for another chain")
+        await player.press("enter")
+        await player.see("This payment belongs to another chain")
+        assert "ready to send" not in player.text
+
+
+async def test_a_list_in_another_currency_is_pointed_out(home):
+    async with play_with_coins(home) as player:
+        await fund_multisig(player)
+        await player.press("plus")
+        await write(player, "Recipient,Token,Amount\nBaker,PZZ,5")
+        await player.see("Line 2 names “PZZ”, but coins (CR) will be paid")
 
 
 async def test_all_buttons_fit_a_narrow_window(home):
