@@ -98,7 +98,9 @@ def _begin_class(room: "Classroom", url: str) -> None:
     if room.controls.is_ended:
         print_text("This class has ended. On your page, you can continue it, delete it, or start a new one.")
     elif people := len(room.host.world.tables.owners):
-        print_text(f"The class continues with {plural(people, 'person', 'people')}. For a new one, use --class --new.")
+        away = len(room.roster.select("left"))
+        who = plural(people, "person", "people") + (f", and {away} more can return" if away else "")
+        print_text(f"The class continues with {who}. For a new one, use --class --new.")
     if not sys.stdout.isatty():
         print_text(f"Teacher's link (keep it private): {link}")
         return

@@ -20,10 +20,11 @@ from app.run.payments.transaction_words import (
     name_inclusion,
 )
 from app.run.protocols.finality import get_promise
+from app.views.wallet.payment_history import format_fee
 from chain.ledger.actions import Action, Batch
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World
-from chain.units import Address, NodeId, TimeUs
+from chain.units import COIN_SYMBOL, Address, NodeId, TimeUs
 
 NEWEST: Final = 8
 """Number of payments on a page."""
@@ -134,7 +135,7 @@ def _describe_progress(payment: Payment) -> str:
         return f"{view.nodes_reached} of {plural(world.node_count, 'node')} have it. {describe_why(view)}"
     where = f"In block {name_inclusion(view, is_yours=True)}, made by {name_maker(world, view.block, FULL_CELLS)}"
     if payment.is_outgoing:
-        where += f", for a fee of {format_coins(view.fee, world.setup.ledger, 3)}"
+        where += f", for a fee of {format_fee(view.fee, world.setup.ledger)} {COIN_SYMBOL}"
     if payment.state == "failed":
         return f"{where}. {describe_why(view)}"
     if view.is_at_risk:

@@ -120,6 +120,17 @@ class Bait(BaseModel):
         """Whether anyone has answered, on a phone or by hand."""
         return bool(self.answers) or any(self.result or self.hands)
 
+    @property
+    def story(self) -> str:
+        """The message that comes with the request."""
+        return self.text or LURES[self.name].story
+
+    @property
+    def moral(self) -> str:
+        """The explanation that comes with the result."""
+        lure = LURES[self.name]
+        return self.why or (lure.verdict if self.text else f"{lure.verdict} {lure.advice}")
+
     def answer(self, student: Student, *, signs: bool) -> None:
         """Note a student's answer, unless they have already given one."""
         self.answers.setdefault(student.id, DrillAnswer(signs, student.joined_ms))
@@ -142,9 +153,8 @@ class Bait(BaseModel):
         own = None if student is None else self._list_first_answers(roster).get(student.id)
         lure = LURES[self.name]
         review = _build_review(world, lure)
-        message = Message("message", "New message" if self.text else lure.sender, "plain", self.text or lure.story)
+        message = Message("message", "New message" if self.text else lure.sender, "plain", self.story)
         figure = WalletFigure(sentence="", title="Your wallet", assets=ASSETS, message=message, review=review)
-        moral = self.why or (lure.verdict if self.text else f"{lure.verdict} {lure.advice}")
         return BaitModel(
             story=message.text,
             preview=[*review.effects, *(warning.text for warning in review.warnings)],
@@ -152,7 +162,7 @@ class Bait(BaseModel):
             answered=sum(self.count(roster)),
             hands=self.hands,
             signed=self.result[0] if self.result else None,
-            moral=f"{moral} This was a drill, so no coins have moved." if self.result else "",
+            moral=f"{self.moral} This was a drill, so no coins have moved." if self.result else "",
             has_signed=own.signs if student and own and own.joined_ms == student.joined_ms else None,
             is_counted=own is not None,
         )

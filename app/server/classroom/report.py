@@ -1,4 +1,4 @@
-"""The report of a class: each student's results, and the questions with their votes, as HTML or CSV."""
+"""The report of a class: each student's results and the questions' votes, as HTML or CSV. The page also has drills."""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -16,7 +16,7 @@ from app.run.csv_export import build_csv, make_harmless
 from app.server.classroom.pages import find_game_end
 from app.server.classroom.room import Classroom
 from app.server.classroom.scores import PersonResult, describe_class_score, list_results
-from app.server.classroom.stage import get_plan
+from app.server.classroom.stage import get_plan, list_drills
 from app.server.classroom.steps import load_own_run
 from chain.simulation.world import World
 
@@ -106,11 +106,15 @@ def _describe_round(room: Classroom, asked: Round) -> _Column:
 
 def _describe_step(step: ScoredQuestion) -> _Column:
     counts = {"Right ✓": step.right, "Wrong": step.wrong}
-    rows = [_draw_row(["First vote", "Votes"], tag="th")]
-    rows += [f"<tr><td>{name}</td>{_draw_bar(count, sum(counts.values()))}</tr>" for name, count in counts.items()]
     answers = {student: VERDICTS[not mark.is_right] for student, mark in step.marks.items()}
     marks = {student: TICKS[mark.is_right] for student, mark in step.marks.items()}
-    return _Column(step.title, answers, marks, f"<table>{''.join(rows)}</table>")
+    return _Column(step.title, answers, marks, _draw_counts("First vote", counts))
+
+
+def _draw_counts(heading: str, counts: dict[str, int]) -> str:
+    rows = [_draw_row([heading, "Votes"], tag="th")]
+    rows += [f"<tr><td>{name}</td>{_draw_bar(count, sum(counts.values()))}</tr>" for name, count in counts.items()]
+    return f"<table>{''.join(rows)}</table>"
 
 
 def _get_letter(choice: int) -> str:
@@ -167,7 +171,19 @@ async def build_report_page(room: Classroom) -> str:
         lines.append("<h2>Questions</h2>")
     for number, column in enumerate(columns, 1):
         lines.append(f"<section><h3>{number}. {escape(column.title)}</h3>{column.votes_html}</section>")
+    if drills := [*_draw_drills(room)]:
+        lines += ["<h2>Scam drills</h2><p>Drills are anonymous and give no points.</p>", *drills]
     return "\n".join([*lines, "</html>"])
+
+
+def _draw_drills(room: Classroom) -> Iterator[str]:
+    """Yield the totals of each revealed drill. Those of an open one would show how each student answers."""
+    for drill in list_drills(room):
+        if drill.result is None or not any(drill.result):
+            continue
+        counts = dict(zip(("Signed", "Rejected"), drill.result, strict=True))
+        table = _draw_counts("Answer", counts)
+        yield f"<section><h3>“{escape(drill.story)}”</h3>{table}<p>{escape(drill.moral)}</p></section>"
 
 
 def _summarise(room: Classroom, world: World, people: int) -> str:

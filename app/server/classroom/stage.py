@@ -112,6 +112,16 @@ def get_part(room: Classroom) -> PlanPart | None:
     return None if plan is None else plan.part[get_stage(room).position]
 
 
+def list_drills(room: Classroom) -> list[Bait]:
+    """Return the drills that the record holds: the plan's, and then the one on the pages."""
+    stage = get_stage(room)
+    drills = [stage.drills[position] for position in sorted(stage.drills)]
+    earlier = stage.drills.get(stage.position)
+    if room.bait is None or (earlier is not None and earlier.model_dump() == room.bait.model_dump()):
+        return drills  # a drill that the class has returned to is in both places
+    return [*drills, room.bait]
+
+
 def list_controls(room: Classroom) -> tuple[ControlName, ...]:
     """Return what students may do now. A lesson sets its own limits, and without a plan only the podium sets any."""
     part = get_part(room)
@@ -224,6 +234,9 @@ async def go_to_part(room: Classroom, position: int, *, resumes: bool = False) -
     left = room.lessons.left
     if left is not None and position < left.position and not resumes:  # the plan is taught again, as after a rehearsal
         room.lessons.left = None
+    timetable = get_stage(room).timetable
+    if position == 0 and not timetable.has_moved:  # the clock is still that of a rehearsal, or of another day
+        timetable.restart(plan, 0)
     await _begin_part(room, position, resumes=resumes)
 
 

@@ -20,10 +20,13 @@ class Timetable(BaseModel):
 
     plan_began_s: float = 0.0
     part_began_s: float = 0.0
+    has_moved: bool = Field(default=False, exclude=True)
+    """Whether a part has begun since the class was loaded."""
 
     def begin_part(self) -> None:
         """Start the clock of a part."""
         self.part_began_s = time()
+        self.has_moved = True
 
     def restart(self, plan: ClassPlan, position: int) -> None:
         """Let a part begin now, and on time."""

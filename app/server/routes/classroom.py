@@ -26,6 +26,7 @@ from app.server.classroom.race_pages import RaceModel, describe_race
 from app.server.classroom.room import Classroom
 from app.server.classroom.scenes import StageModel, describe_stage
 from app.server.classroom.steps import describe_decision, find_done, find_teacher_form
+from app.server.classroom.turnout import OutOfModel, count_expected
 from app.server.classroom.vote_pages import VoteModel, describe_vote
 from app.server.routes.base import AddressText, build_router
 from app.timeline.captions import build_caption
@@ -106,6 +107,7 @@ class SharedModel(BaseModel):
     legend: dict[str, str] = Field(examples=[{"a": "at block 5 by Ana"}], description="What each letter means.")
     count: int = Field(description="Number of participants.")
     present: int = Field(default=0, description="Those of `count` who have their pages open, or have voted.")
+    out_of: OutOfModel = OutOfModel()
 
 
 def describe_person(room: Classroom, node: int) -> dict[str, Any]:
@@ -127,6 +129,7 @@ def describe_all(room: Classroom, node: int | None = None, *, is_teacher: bool =
     progress = room.get_progress()
     about["is_ended"] = room.controls.is_ended
     about["present"] = len(room.list_present())
+    about["out_of"] = count_expected(room)
     about["setback"] = (progress.setback or progress.objection) if progress else ""
     about["decision_form"] = find_teacher_form(room)
     about["decision"] = describe_decision(about["decision_form"])

@@ -3,6 +3,7 @@
 import csv
 import re
 
+import pytest
 import pytest_asyncio
 
 from app.run.saves.starting import read_shipped_scenario
@@ -148,3 +149,81 @@ async def test_the_report_points_out_rounds_with_different_right_answers(room):
     assert await count_remarks() == 0
     await room.do("POST", "/class/question/answer", right=1)
     assert await count_remarks() == 2
+
+
+async def open_vote(room: Class, kind: str) -> tuple[str, str, str, dict]:
+    """Return the vote's key in ``out_of``, and the request that answers it."""
+    if kind == "drill":
+        await room.do("PUT", "/class/bait", name="bonus")
+        return "bait", "POST", "/class/me/bait", {"signs": True}
+    if kind != "step":
+        await room.do("PUT", "/class/question", ask="Why?", answers=["So", "No"], is_poll=kind == "poll")
+        return "question", "POST", "/class/me/vote", {"answer": 0}
+    await room.do("PUT", "/class/lesson", name="sign-or-reject")
+    await room.press_next()
+    await room.solve_step()
+    number = (await room.do("GET", "/class"))["vote"]["number"]
+    values = room.build_entries(room.progress.step.solution)
+    return "vote", "PUT", "/class/me/ballot", {"number": number, "values": values}
+
+
+@pytest.mark.parametrize("kind", ["poll", "quiz", "drill", "step"])
+async def test_turnout_is_not_complete_before_everyone_on_a_tablet_has_answered(room, kind):
+    async def take_tablet(name: str) -> str:
+        code = (await room.do("GET", "/class"))["code"]
+        token = await room.do("POST", "/join", code=code, name=name, device="the-shared-tablet-of-the-class")
+        await room.do("GET", "/class/me", token)
+        return token
+
+    async def read_turnout() -> tuple[int, int]:
+        teacher, screen = [await room.do("GET", page) for page in ("/class", "/class/screen")]
+        assert teacher["out_of"] == screen["out_of"]
+        return screen[key]["answered" if kind == "drill" else "voted"], screen["out_of"][key]
+
+    await room.do("DELETE", "/class/me", await take_tablet("Dina"))
+    eli = await take_tablet("Eli")
+    key, method, path, body = await open_vote(room, kind)
+    for student in *room.students, eli:
+        await room.do(method, path, student, **body)
+    assert await read_turnout() == (4, 0), "Dina waits for the tablet"
+    await room.do("DELETE", "/class/me", eli)
+    dina = await take_tablet("Dina")
+    counted = 3 if kind == "step" else 4  # only those who are present decide a step
+    assert await read_turnout() == (counted, counted + 1)
+    await room.do(method, path, dina, **body)
+    assert await read_turnout() == (counted + 1, counted + 1)
+
+
+async def test_a_raised_hand_does_not_stand_in_for_a_student(room):
+    await room.do("PUT", "/class/bait", name="bonus")
+    for student in room.students[:2]:
+        await room.do("POST", "/class/me/bait", student, signs=True)
+    await room.do("PUT", "/class/bait/hands", signs=True, count=1)
+    assert (await room.do("GET", "/class/screen"))["out_of"]["bait"] == 0
+
+
+async def test_the_report_page_has_the_totals_of_revealed_drills(room):
+    async def read_totals() -> list[int]:
+        drills = (await read_report_page(room)).partition("Scam drills")[2]
+        assert "Ana" not in drills
+        return [int(count) for count in re.findall(r'<meter value="(\d+)"', drills)]
+
+    async def answer(*choices: bool) -> None:
+        for student, signs in zip(room.students, choices, strict=False):
+            await room.do("POST", "/class/me/bait", student, signs=signs)
+
+    plan = 'title = "T"\n[[part]]\ndrill = "bonus"\ntext = "<b>Free</b>"\n[[part]]\ndrill = "honest"'
+    await room.do("PUT", "/class/plan", name="t", text=plan)
+    table = (await room.send("GET", "/class/report.csv")).content
+    await answer(True, False, True)
+    assert await read_totals() == []
+    await room.do("POST", "/class/bait/result")
+    assert await read_totals() == [2, 1]
+    await room.do("PUT", "/class/plan/position", position=1)
+    await answer(False)
+    await room.do("PUT", "/class/bait/hands", signs=True, count=7)
+    await room.do("PUT", "/class/plan/position", position=0)
+    assert (await room.send("GET", "/class/report.csv")).content.splitlines()[0] == table.splitlines()[0]
+    await room.restart()
+    assert await read_totals() == [2, 1], "once, and without the unrevealed drill"
+    assert "&lt;b&gt;Free" in await read_report_page(room)

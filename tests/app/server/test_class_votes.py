@@ -188,6 +188,10 @@ async def test_the_clock_compares_the_class_with_its_plan(room):
         assert [await read_clock(4), await read_clock(11)] == [(1, -2), (8, 1)]
         await room.do("DELETE", "/class/plan/time")
         assert await read_clock(12) == (1, 0)
+        await room.restart()
+        assert (await read_clock(900))[1] > 800
+        await room.do("PUT", "/class/plan/position", position=0)
+        assert await read_clock(901) == (1, 0)
 
 
 async def test_a_tap_on_a_phone_becomes_a_count_on_the_part(serve, open_page, desktop):

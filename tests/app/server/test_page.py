@@ -352,10 +352,16 @@ async def test_a_phone_warns_of_a_lookalike_and_takes_the_bait(serve, open_page,
     async with desktop.context.expect_page() as opened:
         await desktop.get_by_role("link", name="projector").click()
     screen = await opened.value
+    await pay(phone, "Dina", "1")
+    await expect(phone.locator("#problem")).to_contain_text("Dina")
     await desktop.get_by_role("button", name="Send the bait").click()
     await expect(phone.locator("#bait")).to_contain_text("You pay 20 CR")
+    await expect(phone.locator("#problem")).to_have_count(0)
     await phone.get_by_role("button", name="Sign", exact=True).click()
     await expect(screen.locator("#bait")).to_contain_text("1 of 1 have answered.")
+    await join(await open_page(), served.url, served.code, "Ben")
+    for page in screen, desktop:
+        await expect(page.locator("#bait")).to_contain_text("1 of 2 have answered.")
     await desktop.get_by_role("button", name="Show how many signed").click()
     await expect(screen.locator("#bait")).to_contain_text("1 signed, and 0 rejected it.")
     await expect(screen.locator("#bait")).not_to_contain_text("Ana")

@@ -69,9 +69,11 @@ async function load(ticket = loading.open()) {
 function showLoaded(loaded, isNewRun) {
   const { seen } = loaded;
   commands = seen.commands;
-  const { message } = store.state;
+  const { message, seen: before } = store.state;
+  const isNewScene = Boolean(before) && before.stage?.scene !== seen.stage?.scene;
+  const hasLostForm = isNewScene && message?.near === "pay" && ["to", "amount", "memo"].includes(message.field ?? "");
   const isOver = { node: seen.is_online, coins: seen.coins !== "0 CR" }[message?.field ?? ""];
-  const isOutdated = getRole() === "participant" && (isNewRun || isOver);
+  const isOutdated = getRole() === "participant" && (isNewRun || isOver || hasLostForm);
   store.update({
     ...loaded,
     connection: "",

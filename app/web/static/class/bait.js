@@ -17,7 +17,7 @@ const BAITS = [
 
 function describeCounts(seen) {
   const { signed, answered } = seen.bait;
-  if (signed === null) return describeTurnout(answered, seen);
+  if (signed === null) return describeTurnout(answered, seen.out_of.bait, seen);
   return answered ? `${signed} signed, and ${answered - signed} rejected it.` : "";
 }
 

@@ -92,7 +92,8 @@ function StepVotes(state) {
       Action(`choose-${index}`, "Choose", choose, { "aria-label": `Choose ${name}`, class: "overrule" }),
     );
   };
-  const summary = count ? [describeTurnout(vote.voted, state.seen), " ", h("b", null, vote.result)] : "Count the hands";
+  const turnout = describeTurnout(vote.voted, state.seen.out_of.vote, state.seen);
+  const summary = count ? [turnout, " ", h("b", null, vote.result)] : "Count the hands";
   return h(
     "details",
     { id: "hands", key: "votes", open: true },

@@ -21,9 +21,9 @@ export function Lesson({ lesson_words: words, setback }, ...children) {
   return h("section", { id: "lesson" }, h("h2", null, title), step, children);
 }
 
-/** Of those who are present. With a show of hands, there may be more votes than participants. */
-export function describeTurnout(voted, { count, present }) {
-  if (present > 0 && voted <= present) return `${voted} of ${present} have answered.`;
+/** `outOf` is 0 if the server can't tell how many answers to expect, as after a show of hands. */
+export function describeTurnout(voted, outOf, { count }) {
+  if (outOf > 0) return `${voted} of ${outOf} have answered.`;
   if (count > 0 && !voted) return "Nobody has answered yet.";
   return voted ? `${plural(voted, "person has", "people have")} answered.` : "Vote by a show of hands.";
 }
@@ -33,7 +33,8 @@ export function ClassQuestion(seen, props, ...children) {
   const { voted, left_s: left, reveal } = question;
   let time = "";
   if (left !== null) time = left ? ` ${plural(left, "second")} left.` : " Time is up.";
-  const state = h("p", { id: "voted", class: "weak" }, `${describeTurnout(voted, seen)}${time} ${reveal}`);
+  const turnout = describeTurnout(voted, seen.out_of.question, seen);
+  const state = h("p", { id: "voted", class: "weak" }, `${turnout}${time} ${reveal}`);
   return Question({ ...question, id: undefined, ...props }, state, children); // a round's id is no element's
 }
 

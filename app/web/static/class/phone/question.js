@@ -30,7 +30,11 @@ export function OwnQuestion(state) {
     h("div", { class: "asking" }, h("h2", { id: "ask" }, question.ask), Countdown(question)),
     h("div", { id: "answers" }, question.answers.map(drawAnswer)),
     Notice(state, "answers"),
-    h("p", { id: "voted", class: "weak" }, question.reveal || [describeTurnout(question.voted, state.seen), remark]),
+    h(
+      "p",
+      { id: "voted", class: "weak" },
+      question.reveal || [describeTurnout(question.voted, state.seen.out_of.question, state.seen), remark],
+    ),
   );
 }
 

@@ -64,10 +64,10 @@ export function Countdown({ left_s: left, limit_s: limit }) {
 
 function Turnout({ voted, left_s: left, changed }, seen) {
   const sentences = [
-    describeTurnout(voted, seen),
+    describeTurnout(voted, seen.out_of.question, seen),
     left === 0 && "Time is up.",
     changed !== null && `${changed ? plural(changed, "person", "people") : "Nobody"} changed their mind.`,
   ];
-  const style = `--share: ${toShare(voted, Math.max(voted, seen.present))}`;
+  const style = `--share: ${toShare(voted, Math.max(voted, seen.out_of.question))}`;
   return h("p", { id: "voted", style }, sentences.filter(Boolean).join(" "));
 }

@@ -29,14 +29,14 @@ function listCards(vote) {
 }
 
 function Invitation(seen) {
-  const { vote, count, present } = seen;
+  const { vote, count, out_of: outOf } = seen;
   if (count === 0) {
     const hasCandidates = listCandidates(vote).length > 0;
     return h("p", { id: "invited" }, hasCandidates ? "Raise your hand for one letter." : "Try it out together.");
   }
-  const style = `--share: ${(100 * vote.voted) / Math.max(1, vote.voted, present)}%`;
+  const style = `--share: ${(100 * vote.voted) / Math.max(1, vote.voted, outOf.vote)}%`;
   const ways = listCandidates(vote).length > 0 ? "Vote on your phone, or raise your hand. " : "Vote on your phone. ";
-  return h("p", { id: "voted", style }, ways, describeTurnout(vote.voted, seen));
+  return h("p", { id: "voted", style }, ways, describeTurnout(vote.voted, outOf.vote, seen));
 }
 
 /** The foot of the wall: a card for each answer. A count always has its noun, since the answer may be a number too. */
