@@ -22,6 +22,8 @@ POINTS_ROW: Final = re.compile(r"(max(imum)? )?points( possible)?", re.IGNORECAS
 """The label of the row in which a gradebook gives each column's maximum."""
 ENDING: Final = re.compile(r" ?\((?!percentage|letter)[^()]+\)$", re.IGNORECASE)
 """What platforms add to an assignment's name: ``Forks (Real)``, ``Forks (1234)``. Moodle puts its kind before it."""
+ASSIGNMENT: Final = re.compile(r"#.*&code=|^chainroom lesson start ")
+"""Found in each student's link or command."""
 WORKSHEET_COLUMNS: Final = 7
 """The least number of columns in Moodle's grading worksheet."""
 
@@ -104,12 +106,20 @@ class _Sheet:
 
 
 def add_links(class_list: ClassList, title: str, links: Mapping[str, str]) -> bytes:
-    """Return the list with another column, which has a text for each student."""
+    """Return the list with a text for each student in a column. One of that title is reused, as for a resit."""
     sheet = _Sheet(class_list)
-    column = sheet.add_column(title)
+    column = sheet.titles.index(title) if _has_assignments(sheet, title) else sheet.add_column(title)
     for student, link in links.items():
         sheet.set(sheet.rows[student], column, link)
     return sheet.write()
+
+
+def _has_assignments(sheet: _Sheet, title: str) -> bool:
+    """Return whether a column has only what ``add_links`` wrote, since a teacher's own links must be kept."""
+    if title not in sheet.titles:
+        return False
+    cells = (row.get(sheet.titles.index(title)) for row in sheet.rows.values())
+    return all(ASSIGNMENT.search(cell) for cell in cells if cell not in ("", "-"))
 
 
 def add_marks(

@@ -123,6 +123,17 @@ def test_links_come_back_in_the_list() -> None:
     assert Path("links.csv").read_text("utf-8") == f"Name;Mail;Link\nAna Ruiz;a@example.org;{link}\n"
 
 
+@pytest.mark.parametrize(
+    ("old", "heading"),
+    [("https://a.org/x/#lesson=forks&code=k7-1", "Name;Link"), ("https://a.org/~ana", "Name;Link;Link")],
+)
+def test_new_links_replace_earlier_ones_but_not_the_teachers_own(old: str, heading: str) -> None:
+    Path("class.csv").write_text(f"Name;Link\nAna Ruiz;{old}\n", encoding="utf-8")
+    CliRunner().invoke(cli, "lesson assign forks --class class.csv --site https://a.org/x --csv links.csv --code m8")
+    titles, row = Path("links.csv").read_text("utf-8").splitlines()
+    assert (titles, "code=m8" in row, old in row) == (heading, True, heading.count("Link") == 2)
+
+
 @pytest.mark.parametrize("points", ["8", "100"])
 def test_says_to_set_a_maximum_that_a_new_column_cannot_carry(points: str) -> None:
     result = grade_class(choose(LISTS["Moodle's gradebook without the item"], 0), "--points", points)
