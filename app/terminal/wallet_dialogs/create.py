@@ -38,6 +38,7 @@ class CreateWallet(Dialog):
     def __init__(self, wallets: Wallets) -> None:
         self._wallets = wallets
         self._kept = wallets.throwaway
+        self._has_drawn = False
         if self._kept is not None:
             super().__init__(self._show_words(self._kept, "english"))
             return
@@ -77,6 +78,9 @@ class CreateWallet(Dialog):
             f"Make sure no one is watching, press {REVEAL_KEY}, and write these words on paper, in order. You will "
             "need your password to see them again."
         )
+        if self._has_drawn:
+            lead = f"These are new words. Throw away any that you wrote down before. {lead}"
+        self._has_drawn = True
         title = self._name_step(2, "your recovery phrase")
         button = "I have written them down"
         return WordsForm(

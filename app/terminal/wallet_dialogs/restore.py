@@ -86,6 +86,8 @@ class PhraseFields(Vertical):
         self.note = ""
         """Hint for a pasted backup that mentions a passphrase."""
         self._nearest: tuple[str, ...] = ()
+        self._grown_from: dict[int, int] = {}
+        """For each number of fields that typing has led to, the number before."""
         self._enter_separates = False
         """Whether the user presses enter between words, so that it need not mean the end of the phrase."""
         self.words = [
@@ -217,6 +219,9 @@ class PhraseFields(Vertical):
         """Move to the next word, or check the phrase if this is the last one or none is missing."""
         event.stop()
         self._complete(event.input)
+        if self._shrink():
+            self.query_ancestor(Form).main.press()
+            return
         words = self.words[: self.count]
         if event.input is words[-1] and self.count < MAX_WORDS:
             self._finish_or_wait()
@@ -259,10 +264,25 @@ class PhraseFields(Vertical):
         if needed > self.count:
             for hidden in self.words[self.count :]:
                 hidden.value = ""
-            self.query_one("#count", Select).value = min(count for count in WORD_COUNTS if count >= needed)
+            grown = min(count for count in WORD_COUNTS if count >= needed)
+            self._grown_from[grown] = self.count
+            self.query_one("#count", Select).value = grown
             self.on_chosen()  # now, since a hidden field can't take the next key
         for field, word in zip(self.words[start:], words, strict=False):
             field.value = word
+
+    def _shrink(self) -> bool:
+        """Hide the fields that typing has added if they are empty again, as after a stray letter. Return whether so."""
+        before = self._grown_from.get(self.count)
+        if before is None or any(word.value.strip() for word in self.words[before : self.count]):
+            return False
+        del self._grown_from[self.count]
+        self.screen.set_focus(self.query_ancestor(Form).main)
+        count = self.query_one("#count", Select)
+        with count.prevent(Select.Changed):  # it would arrive later, and clear the result of the check
+            count.value = before
+        self.on_chosen()
+        return True
 
     def _take_paste(self, index: int, text: str) -> bool:
         """Distribute pasted words over the fields, and detect their number and language."""
@@ -283,6 +303,7 @@ class PhraseFields(Vertical):
 
     def check(self) -> Secret[str]:
         """Return the phrase. Raises Refused for a missing or unknown word, or a wrong checksum."""
+        self._shrink()
         words = [word.value.strip() for word in self.words[: self.count]]
         for index, word in enumerate(words):
             if not word:

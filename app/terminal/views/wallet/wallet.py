@@ -394,7 +394,7 @@ class WalletView(Panels, View):
             address = edited.address
         elif self.history.has_focus and payment is not None and payment.other is not None and not is_new:
             is_known = self.app.wallets.get_holders(self.app.payments.world).get(payment.other) is not None
-            address = None if is_known else payment.other
+            address = payment.other if any(payment.other) and not is_known else None  # new tokens come from address 0
         written = write_address(address, self.app.ledger) if address is not None else ""
         self.app.push_screen(ContactDialog(self.app.wallets.address_book, edited, written))
 

@@ -171,3 +171,13 @@ async def test_a_double_enter_does_not_get_past_the_words(home: Path) -> None:
         await player.until(lambda: not player.app.focused.has_class("-active"))  # the button was pressed just now
         await player.press("enter")
         await player.see("check your copy")
+
+
+async def test_says_when_going_back_has_drawn_new_words(home: Path) -> None:
+    async with play(home) as player:
+        await show_words(player)
+        assert "new words" not in player.text
+        await player.press("escape")
+        await player.see("step 1/4")
+        await player.press("1")
+        await player.see("These are new words.")

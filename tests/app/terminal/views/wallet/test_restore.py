@@ -213,3 +213,12 @@ async def test_a_forgotten_password_costs_no_account_and_no_name(home):
         await finish(player)
         assert wallets.name == "Wallet 2"
         assert wallets.get_all() == before
+
+
+async def test_a_stray_letter_after_the_last_word_can_be_deleted(home: Path) -> None:
+    async with play(home) as player:
+        await start(player)
+        await player.press(*("space" if letter == " " else letter for letter in f"{PHRASE} x"))
+        await player.see("15 words")
+        await player.press("backspace", "enter")
+        await player.see("The phrase is valid")

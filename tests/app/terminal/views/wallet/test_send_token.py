@@ -12,7 +12,7 @@ from app.run.contracts.calls import build_create
 from app.run.payments.token_units import choose_units
 from app.run.payments.tokens import Token
 from app.terminal.shell.dialogs import ChoiceDialog
-from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.wallet_dialogs.dialogs import ContactDialog, ReviewDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
 from app.views.wallet.holdings import Holding, read_unit
 from app.views.wallet.payments import Payments
@@ -74,6 +74,21 @@ async def test_a_token_is_sent_and_sped_up_for_the_estimated_fee(tmp_path: Path)
         assert read_amounts(player, "Omar") == [250]
         paid = next(payment.fee for payment in player.payments if payment.fee)
         assert estimate == format_coins(paid, player.app.ledger)
+
+
+async def test_a_new_contact_does_not_get_the_address_that_new_tokens_come_from(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path) as player:
+        await deploy(player, "PZZ")
+        player.wallet.history.focus()
+        await player.see("+10 PZZ")
+        await player.press("home")
+        for _ in range(2):
+            if player.wallet.get_payment().memo != "newly made":
+                await player.press("down")
+        assert player.wallet.get_payment().memo == "newly made"
+        await player.press("k")
+        dialog = await player.expect(ContactDialog)
+        assert not any(dialog.form.read().values())
 
 
 async def test_a_cancelled_payment_keeps_its_row_and_a_contract_gets_a_warning(tmp_path: Path) -> None:
