@@ -15,7 +15,9 @@ from app.run.contracts.contracts import ContractLibrary, get_deployed
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.failures import describe_failure, explain_failure, explain_refusal
 from app.run.contracts.notation import adapt_holders, counts_coins
-from app.run.contracts.times import postpone
+from app.run.contracts.shortfall_words import advise_on_shortfall, explain_shortfall
+from app.run.contracts.shortfalls import find_shortfall
+from app.run.contracts.times import advise_on_time, postpone
 from app.run.contracts.values import format_value
 from app.run.payments.signing import SPARE_PERCENT, open_state
 from app.run.payments.tokens import get_token, read_token
@@ -75,6 +77,8 @@ class DryRun(NamedTuple):
     """How to fix it."""
     debugger: Debugger | None = None
     """At the step that fails, or else at the beginning, if code ran."""
+    shortfall: str = ""
+    """The allowances and tokens that it lacks."""
 
 
 def build_create(artifact: Artifact, arguments: Sequence[Any], value: int = 0) -> Create:
@@ -205,7 +209,19 @@ def try_action(
         debugger = trace_unsent(host, context, message, library)
         return DryRun(min(limit, gas + gas * SPARE_PERCENT // 100), result, "", debugger=debugger)
     explanation = explain_failure(host, context, message, result=result, abi=abi, library=library, holders=holders)
-    return DryRun(gas, result, *explanation)
+    failed = DryRun(gas, result, *explanation)
+    if failed.debugger is None:
+        return failed
+    if shortfall := find_shortfall(failed.debugger.trace):
+        names = holders or Holders(simulation.world)
+        advice = "\n".join(advise_on_shortfall(shortfall, names))
+        return failed._replace(shortfall="\n".join(explain_shortfall(shortfall, names)), advice=advice)
+    now = open_state(simulation, node, at_us)[1]
+
+    def run_later(span_s: int) -> Result:
+        return execute_message(host, postpone(now, span_s, simulation.world), message, write=False)
+
+    return failed._replace(advice=advise_on_time(failed.debugger.trace, run_later) or failed.advice)
 
 
 def trace_unsent(host: Host, context: Context, message: Message, library: ContractLibrary) -> Debugger:
@@ -213,6 +229,13 @@ def trace_unsent(host: Host, context: Context, message: Message, library: Contra
     debugger = Debugger(trace_message(host, context, message), Hash(bytes(32)), library, message.target is None)
     debugger.go(debugger.find_failure() or 0)
     return debugger
+
+
+def list_emitters(debugger: Debugger, address: Address) -> list[Artifact]:
+    """Return the known contracts whose code can have emitted an address's events: its own, and what it delegates to."""
+    calls = [call for call in debugger.trace.calls if call.address == address]
+    found = [debugger.library.find(debugger.trace.host.get_code(address)), *map(debugger.get_artifact, calls)]
+    return [artifact for artifact in found if artifact is not None]
 
 
 def build_query(contract: Address, function: Function, arguments: Sequence[Any], sender: Address | None) -> Message:

@@ -85,7 +85,7 @@ def explain_failure(
         debugger.go(step)
         location = _describe_location(debugger)
     cause = find_cause(debugger.sources) or FailureCause(problem)
-    advice = f"What to do: {cause.advice or 'change your input so that this condition holds, or wait until it does'}."
+    advice = f"What to do: {cause.advice or 'change your input, or the state, so that this condition holds'}."
     return cause.text, location, advice, debugger if len(trace) else None
 
 

@@ -13,6 +13,8 @@ from app.run.address_holders import Holders
 from app.run.blocks.movements import read_token_movement, read_transfer
 from app.run.contracts.approvals import describe_approval
 from app.run.contracts.failures import describe_failure
+from app.run.contracts.shortfall_words import advise_on_shortfall, explain_shortfall
+from app.run.contracts.shortfalls import find_shortfall
 from app.run.payments.effects import Effects, Flow
 from app.run.payments.signing_warnings import Preview, find_acquaintances, find_warnings
 from app.run.payments.token_approvals import NOBODY, read_approval
@@ -23,6 +25,7 @@ from chain.contracts.evm.host import Host
 from chain.contracts.evm.journal import get_delegate
 from chain.contracts.evm.message import Log, Message
 from chain.contracts.evm.transaction import execute_message
+from chain.contracts.tracer import trace_message
 from chain.errors import InvalidTransaction
 from chain.ledger.actions import Action, Call, Create, Transfer
 from chain.ledger.transaction import Transaction
@@ -54,7 +57,14 @@ def build_preview(
         world, head, sender, action, gas=gas, at_us=at_us, coin_unit=coin_unit, known_tokens=known_tokens
     )
     own = {sender, *accounts}
-    warnings = find_warnings(action, effects, find_acquaintances(world, own, at_us), own, holders)
+    details: tuple[str, ...] = ()
+    if effects.failure and isinstance(action, Call | Create):
+        state = world.ledger.open_next(head.hash, max(at_us, head.block.header.time_us + 1))
+        trace = trace_message(*state, _build_message(sender, action, transaction.gas_limit))
+        if shortfall := find_shortfall(trace):
+            details = (*explain_shortfall(shortfall, holders), *advise_on_shortfall(shortfall, holders))
+    known = find_acquaintances(world, own, at_us)
+    warnings = find_warnings(action, effects, known, own, holders, failure_details=details)
     sentences = effects.describe(holders.describe)
     if not sentences and isinstance(action, Call | Create):
         sentences = ("You pay only the fee and receive no coins or tokens.",)

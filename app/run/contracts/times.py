@@ -1,6 +1,7 @@
-"""Times in the form of a call: arguments that are times, and trying a call at a later time."""
+"""Times in the form of a call: arguments that are times, trying a call at a later time, and when it would succeed."""
 
 import re
+from collections.abc import Callable
 from dataclasses import replace
 from decimal import Decimal
 from typing import Final
@@ -9,12 +10,16 @@ from app.base.formatting import format_count, format_span, plural
 from app.base.text import clean
 from app.run.contracts.values import TIME_UNITS
 from chain.contracts.evm.host import Context
+from chain.contracts.evm.message import Result
 from chain.contracts.tracer import NUMBER, TIMESTAMP, Trace
 from chain.errors import InvalidInput
 from chain.simulation.world import World
 from chain.units import SECOND, parse_span
 
 MAX_LATER_S: Final = 1_000 * 365 * TIME_UNITS["day"]
+MAX_SEARCHED_STEPS: Final = 50_000
+"""Searching for a time executes a call about 35 times for each phase, so it is left out for longer calls."""
+_MAX_PHASES: Final = 4
 _NOW: Final = re.compile(r"(?:now|block\.timestamp) *(?:\+(.+))?")
 _TERM: Final = re.compile(rf"(\d{{1,20}}(?:\.\d{{1,9}})?)(?:({'|'.join(TIME_UNITS)})s?)?", re.ASCII)
 _WORD: Final = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
@@ -78,9 +83,58 @@ def parse_later(text: str, now_s: int) -> int:
     return then_s - now_s
 
 
-def reads_time(trace: Trace) -> bool:
-    """Return whether a call has read the block's time or number, so that it may end differently later."""
-    return any(read.opcode in (TIMESTAMP, NUMBER) for read in trace.reads)
+def advise_on_time(trace: Trace, run_later: Callable[[int], Result]) -> str:
+    """Return when a failed call would succeed; empty if no such time is found. ``run_later`` counts from now."""
+    if len(trace) > MAX_SEARCHED_STEPS or not any(read.opcode in (TIMESTAMP, NUMBER) for read in trace.reads):
+        return ""
+    later_s = _find_first_success(run_later)
+    if later_s is None:
+        return ""
+    if not later_s:
+        return "What to do: clear “when”. The call would succeed now."
+    span = _round_up(later_s, run_later)
+    return f"What to do: wait. The call would succeed in {span}; to try that, enter {span} under “when”."
+
+
+def _find_first_success(run_later: Callable[[int], Result]) -> int | None:
+    """Go from each phase of a contract to the next. Within one, a call fails in the same way and with the same gas."""
+
+    def observe(later_s: int) -> object:
+        result = run_later(later_s)
+        return result.success, result.gas_used, len(result.output)
+
+    start_s = 0
+    for _ in range(_MAX_PHASES):
+        if run_later(start_s).success:
+            return start_s
+        phase = observe(start_s)
+        if observe(MAX_LATER_S) == phase:
+            break
+        start_s = _find_change(observe, start_s)
+    return None
+
+
+def _find_change(observe: Callable[[int], object], start_s: int) -> int:
+    """Return the first time at which something differs from what it is at the start."""
+    first = observe(start_s)
+    same_s = start_s
+    other_s = MAX_LATER_S
+    while same_s + 1 < other_s:  # a browser's ``bisect`` counts only to 2³¹
+        middle_s = (same_s + other_s) // 2
+        if observe(middle_s) == first:
+            same_s = middle_s
+        else:
+            other_s = middle_s
+    return other_s
+
+
+def _round_up(later_s: int, run_later: Callable[[int], Result]) -> str:
+    """Return a span in the largest unit with which the call still succeeds."""
+    for unit in "day", "hour", "minute":
+        count = -(-later_s // TIME_UNITS[unit])
+        if count > 1 and run_later(count * TIME_UNITS[unit]).success:
+            return plural(count, unit)
+    return plural(later_s, "second")
 
 
 def postpone(context: Context, later_s: int, world: World) -> Context:

@@ -104,7 +104,13 @@ def _read_address_argument(action: Action, beginning: bytes) -> list[Address]:
 
 
 def find_warnings(
-    action: Action, effects: Effects, known: Acquaintances, own: Collection[Address], holders: AddressNames
+    action: Action,
+    effects: Effects,
+    known: Acquaintances,
+    own: Collection[Address],
+    holders: AddressNames,
+    *,
+    failure_details: tuple[str, ...] = (),
 ) -> tuple[SigningWarning, ...]:
     """Return the warnings about an action of one of the user's ``own`` accounts, the gravest first."""
     payees = [payment.recipient for payment in action.get_payments()]
@@ -115,7 +121,9 @@ def find_warnings(
         *(flow.receiver for flow in effects.flows if flow.receiver is not None),
         *(permission.spender for permission in granted),
     ]
-    warnings = [SigningWarning("failure", f"{effects.failure} You would still pay the fee.")] if effects.failure else []
+    warnings = []
+    if effects.failure:
+        warnings.append(SigningWarning("failure", f"{effects.failure} You would still pay the fee.", failure_details))
     dead_ends = _describe_dead_ends(payees, effects, holders, "coins" if action.get_payments() else "tokens")
     warnings += [SigningWarning("loss", text) for text in dead_ends.values()]
     warnings += _iter_lookalikes([party for party in dict.fromkeys(parties) if party not in own], known, own, holders)

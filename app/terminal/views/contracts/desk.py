@@ -27,22 +27,24 @@ from app.run.contracts.calls import (
     build_create,
     build_query,
     is_amount,
+    list_emitters,
     list_functions,
     open_later,
     read_result,
     trace_unsent,
     try_action,
 )
-from app.run.contracts.contracts import ContractLibrary, Deployed, describe_log
+from app.run.contracts.contracts import NO_ABI, ContractLibrary, Deployed, describe_log
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.failures import LARGE_BLOCKS
 from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether
-from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp, reads_time
+from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp
+from app.run.contracts.token_amounts import read_token_amount
 from app.run.contracts.values import join_fields, parse_payment, parse_value, write_value
 from app.run.engine_thread import run_in_turns
 from app.run.payments.payment import FAUCET_AMOUNT
-from app.run.payments.tokens import Token, get_token
+from app.run.payments.tokens import get_token, list_tokens
 from app.run.saves.starting import Source, read_shipped_scenario
 from app.run.session import PAST
 from app.terminal.shell.dialogs import ChoiceDialog
@@ -55,9 +57,10 @@ from app.terminal.widgets.run_memory import OfRun
 from app.views.contracts.console_log import list_logs, read_log
 from app.views.contracts.ether import WORKSHOP, explain_ether
 from app.views.contracts.linking import explain_missing, list_products
-from chain.contracts.abi import Abi, Function, Parameter
+from chain.contracts.abi import Function, Parameter
 from chain.contracts.abi_types import Elementary
 from chain.contracts.artifact import Artifact
+from chain.contracts.evm.message import Log
 from chain.errors import ChainroomError, InvalidInput, describe_error
 from chain.ledger.actions import Call, Create
 from chain.simulation.commands import PublishContract, RequestCoins
@@ -66,9 +69,6 @@ from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
 NO_ACCOUNT = (
     "A call needs an account that can sign it and pay for it. Add an account under “from”, or leave the form and "
     f"press {name_keys('go.wallet', 'wallet.faucet')}."
-)
-TRY_LATER = (
-    "What to do: change your input. This call depends on the time, so you can also try a different time under “when”."
 )
 ONLY_TRY = "Not sent: only “Try” can run a call at a later time. Clear “when” to send the call now."
 MAX_EVENTS: int = 8
@@ -173,26 +173,19 @@ class ContractDesk(ContractForm):
             typed = text if timestamp is None else str(timestamp)
             return parse_value(field.type, typed, self.app.ledger, self._get_holders().find)
         except InvalidInput as error:
-            if _is_number(field) and (amount := self._read_tokens(text)) is not None:
+            if _is_number(field) and (amount := self._read_tokens(field, text)) is not None:
                 return amount
             entity = f"{field.name}, {error.thing}" if field.name else error.thing
             sentence = f"Check “{field.name}”. {describe_error(error)}" if field.name else describe_error(error)
             raise InvalidInput(entity, error.value, error.allowed, sentence=sentence) from None
 
-    def _find_token(self) -> Token | None:
-        """Return the contract as a token, if it is one that has amounts."""
-        if self._contract is None:
-            return None
-        token = get_token(self.app.world, self._contract, self.app.run_shown.cursor_us)
-        return token if token is not None and token.decimals else None
-
-    def _read_tokens(self, text: str) -> int | None:
-        """Return the units in an amount of the contract's own token, such as ``2.5 PZZ``. Raises ChainroomError."""
-        token = self._find_token()
-        text = text.strip()
-        if token is None or not text.lower().endswith(token.unit.lower()):
-            return None
-        return token.read_amount(text[: -len(token.unit)])
+    def _read_tokens(self, field: Parameter, text: str) -> int | None:
+        """Return the units in an amount of a token, such as ``2.5 PZZ``. Raises ChainroomError."""
+        world = self.app.world
+        at_us = self.app.run_shown.cursor_us
+        own = None if self._contract is None else get_token(world, self._contract, at_us)
+        is_own_amount = own is not None and is_amount(field)  # as in ``approve``, where another symbol is a mistake
+        return read_token_amount(text, own, () if is_own_amount else list_tokens(world, at_us))
 
     def _report(self, lines: Iterable[str], tone: Tone, tried: Debugger | None, later_s: int) -> None:
         """Show the time and the outcome of a call with what it printed, and offer to step through it."""
@@ -338,11 +331,11 @@ class ContractDesk(ContractForm):
             failed = "Not sent, because it would fail" if is_sent else "It would fail"
             outcome = f"{failed}: {trial.problem}\n{trial.location}".strip()
             advice = self._find_advice(trial, request, account) or trial.advice
-            self._report(filter(None, (outcome, advice)), "bad", trial.debugger, later_s)
+            self._report(filter(None, (outcome, trial.shortfall, advice)), "bad", trial.debugger, later_s)
             if LARGE_BLOCKS in trial.advice:
                 self.offer_room()
             return None
-        lines = self._describe_effects(trial, request, action, artifact.abi)
+        lines = self._describe_effects(trial, request, action)
         if later_s:
             self._report([*lines, "The chain's own clock has not changed."], "good", trial.debugger, later_s)
             return None
@@ -359,7 +352,7 @@ class ContractDesk(ContractForm):
             return units
         if trial.result is None and request.value:
             return self.app.payments.find_obstacle(account)
-        return TRY_LATER if trial.debugger and reads_time(trial.debugger.trace) else ""
+        return ""
 
     def offer_room(self) -> None:
         """Offer to open a run with larger blocks, and coins to deploy the contract."""
@@ -382,18 +375,30 @@ class ContractDesk(ContractForm):
         orders = () if account is None else (RequestCoins(0, account.address, amount),)
         self.app.open_run(Source("scenario", scenario, orders=orders, is_visit=True))
 
-    def _describe_effects(self, trial: DryRun, request: CallRequest, action: Create | Call, abi: Abi) -> list[str]:
+    def _describe_effects(self, trial: DryRun, request: CallRequest, action: Create | Call) -> list[str]:
         """Return the gas, events, amounts and return values of a call that succeeds."""
         result = trial.result
         assert result is not None
         lines = [f"It would succeed with {format_count(result.gas_used)} gas (limit {format_count(trial.gas_limit)})."]
-        lines += [" ".join(describe_log(log, abi, self._get_holders())) for log in result.logs[:MAX_EVENTS]]
+        lines += [self._describe_event(log, trial, action) for log in result.logs[:MAX_EVENTS]]
         rows = self.app.contract_lookup.describe_call(action)
         lines += [f"{label.strip()} {text}" for label, text, is_converted in rows if is_converted]
         if isinstance(action, Call) and request.function.outputs and result.output:
             values = request.function.decode_output(result.output)
             lines.append(f"returns {', '.join(self._describe_values(request.function, values))}")
         return lines
+
+    def _describe_event(self, log: Log, trial: DryRun, action: Create | Call) -> str:
+        """Decode an event with the interface of the contract that has emitted it, and name any other than this one."""
+        assert trial.result is not None
+        assert trial.debugger is not None
+        is_own = log.address == (action.recipient or trial.result.created)
+        artifacts = [self._artifact] if is_own else []
+        artifacts += list_emitters(trial.debugger, log.address)
+        artifact = next((known for known in artifacts if known and known.abi.decode_log(log)), None)
+        holders = adapt_holders(get_holders(self.app, self.app.world), artifact, self._artifact)
+        text = " ".join(describe_log(log, artifact.abi if artifact else NO_ABI, holders))
+        return text if is_own else f"{holders.describe(log.address)}: {text}"
 
     def _describe_fees(self, trial: DryRun, action: Create | Call, account: WalletAccount) -> tuple[list[str], str]:
         """Return what a call that succeeds costs, and why the account can't send it, if it can't."""

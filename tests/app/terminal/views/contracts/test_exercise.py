@@ -71,7 +71,7 @@ async def test_a_loan_with_an_owner_and_a_deadline(start_still):
         await student.choose("seize")
         assert "NotOwner(caller=Throwaway 2)" in await student.press("try", "Throwaway 2")
         await student.call_from("Throwaway", "home")
-        assert re.search("(?s)In 6 days.*too early.*depends on the time", await student.call_at("6 days"))
+        assert re.search("(?s)In 6 days.*too early.*would succeed in 7 days", await student.call_at("6 days"))
         assert "such as 3 days" in await student.call_at("soon")
         answer = await student.call_at("7 days")
         assert re.match(r"In 7 days: timestamp 1 767 83\d \d{3}, block #60\d{3}\nIt would succeed", answer)
