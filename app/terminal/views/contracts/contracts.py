@@ -40,7 +40,7 @@ from app.terminal.views.contracts.story import StoryPanel
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
-from app.terminal.widgets.keys import build_key_link
+from app.terminal.widgets.keys import bind, build_key_link
 from app.terminal.widgets.run_memory import LASTING, OfRun
 from app.terminal.widgets.source_view import SourceView
 from app.terminal.widgets.virtual_table import VirtualTable
@@ -66,6 +66,7 @@ LIBRARY_KEYS: Final = (("F search ", "F"), ("n new ", "n"), ("e edit a copy", "e
 PANELS: Final = ("story", "source", "use", "calls", "events", "storage", "about")
 TABLES: Final = ("calls", "events", "storage")
 LISTS: Final = build_key_link(f"{name_key('go.panel')} contracts and library", name_key("go.panel"))
+CALL: Final = "Call a contract"
 OF_LIBRARY: Final = "library "
 """In a location's subject, it comes before the name of a contract that is not deployed."""
 MOVED: Final = f"You are now in the “{WORKSHOP}” network, where one coin is 1 ether."
@@ -76,7 +77,12 @@ OWN_CONTRACT: Final = Story("This is your own contract. Call it in the Use tab, 
 class ContractsView(Panels, View):
     """The contracts of this run, the library, and the selected contract's functions."""
 
-    BINDINGS = get_bindings("contracts")
+    BINDINGS = [
+        *get_bindings("contracts"),
+        bind(
+            "enter,u", "call", "contracts.call", CALL
+        ),  # the lists keep enter for themselves, but not the menu's entry
+    ]
     BESIDE = (0, 0)
     FRAMES = 4
     SCOPED_CSS = False  # the rules use the screen's size classes
@@ -180,7 +186,7 @@ class ContractsView(Panels, View):
         rows = [present.build_deployed_row(contract, state, self.app.ledger) for contract in self._deployed]
         table = self.query_one("#contracts-deployed", VirtualTable)
         table.show(len(rows), rows.__getitem__)
-        table.border_title = f"In this run {len(rows)}"
+        table.border_title = f"In this run {len(rows)} · enter to call" if rows else "In this run 0"
         table.border_subtitle = build_key_link("d debug", "d") if rows else ""
         is_empty = not rows and self._panel != "story"  # a story's contracts will soon be there
         self.query_one("#contracts-library").set_class(is_empty, "entry")
@@ -322,13 +328,16 @@ class ContractsView(Panels, View):
         elif message.row < len(self._deployed):
             self.choose(address=self._deployed[message.row].address)
         if isinstance(message, VirtualTable.RowOpened):
-            self.show_panel("use")
-            desk = self.query_one("#panel-use", ContractDesk)
-            desk.enter()
-            if desk.misfit is not None and desk.misfit.is_certain:
-                desk.offer_room()
-            elif desk.ether_warning and self._address is None:
-                desk.offer_ether()
+            self._open_form()
+
+    def _open_form(self) -> None:
+        self.show_panel("use")
+        desk = self.query_one("#panel-use", ContractDesk)
+        desk.enter()
+        if desk.misfit is not None and desk.misfit.is_certain:
+            desk.offer_room()
+        elif desk.ether_warning and self._address is None:
+            desk.offer_ether()
 
     @on(ContractForm.Left)
     def on_form_left(self) -> None:
@@ -398,6 +407,14 @@ class ContractsView(Panels, View):
             super().open_chosen()
 
     # Actions ---------------------------------------------------------------------------------------------------------
+
+    def action_call(self) -> None:
+        """Go to the selected contract's form. A story hides the lists, so from there the user first selects one."""
+        if self._has_lists:
+            self._open_form()
+        else:
+            self.show_panel("use")
+            self.on_form_left()
 
     def action_debug(self) -> None:
         """Open the debugger on the selected call, or the latest."""
