@@ -9,6 +9,7 @@ from msgspec import to_builtins
 
 from app.base.formatting import format_value
 from app.base.models import Cell, Table
+from app.base.storage.errors import MissingFile
 from app.base.storage.import_export import read_text
 from app.cli.base import json_option, print_json, print_table, print_text, saves_option
 from app.cli.completion import offer
@@ -30,6 +31,7 @@ from chain.analytics.grades import WEIGHTS, Grade, Weight, read_weights
 from chain.analytics.market import Signal
 from chain.analytics.portfolio import read_allocation, read_portfolio
 from chain.analytics.tokens import TokenRating, rate_tokens
+from chain.errors import InvalidInput, describe_error
 from chain.scenario import build
 from chain.simulation.report import compute_verdict
 from chain.simulation.simulation import Simulation
@@ -117,7 +119,14 @@ def analyse(
 def _find_owner(address: str) -> Address:
     if is_address(address):
         return decode_address(address)
-    return find_account(open_keystore(), address).address
+    advice = "For anyone outside your wallet, enter an address."
+    try:
+        return find_account(open_keystore(), address).address
+    except InvalidInput as error:
+        sentence = f"{describe_error(error)} {advice}"
+        raise InvalidInput(error.thing, error.value, error.allowed, sentence=sentence) from None
+    except MissingFile as error:
+        raise MissingFile(f"{error} {advice}") from None
 
 
 def _open_run(run: str, settings: tuple[str, ...]) -> Simulation:

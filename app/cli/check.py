@@ -1,5 +1,6 @@
 """``chainroom check``: compare simulated with known values (chain/lab/checks.py), or test random runs."""
 
+import os
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -81,7 +82,8 @@ def check_theory(
 def write_starter(target: Path) -> None:
     """Write the file with which the exercise of docs/workshop.md begins."""
     write_new(target, (get_shipped_manual() / "starter.py").read_bytes())
-    command = name_command("check", "--chaos", "100", "--protocol", str(target))
+    path = str(target) if target.suffix == ".py" else os.path.join(os.curdir, target)  # a bare name means a protocol
+    command = name_command("check", "--chaos", "100", "--protocol", path)
     print_text(f"Wrote {target}. To test it: {command}", target)
 
 

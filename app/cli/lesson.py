@@ -163,7 +163,7 @@ def check_lesson(file: str, seeds: int, lists_outcomes: bool) -> None:
 def draft_lesson(save: str) -> None:
     """Draft a lesson from SAVE, a run with a bookmark at the start of each step."""
     from app.base.storage.atomic import SHARED_MODE, make_directory, write_new
-    from app.base.storage.installation import name_program
+    from app.base.storage.installation import name_command
     from app.cli.run import reopen
     from app.course.catalogue import get_own
     from app.course.draft import write_draft
@@ -172,7 +172,7 @@ def draft_lesson(save: str) -> None:
     text = write_draft(reopen(save), Path(save).stem)
     make_directory(path.parent)
     write_new(path, text.encode(), mode=SHARED_MODE)
-    note(f"Written to {path}. To play it, run: {name_program()} lesson start {path.stem}")
+    note(f"Written to {path}. To play it, run: {name_command('lesson', 'start', path.stem)}")
 
 
 @lesson.command("assign", short_help="Assign lessons using one link for the class or one per student.")

@@ -77,7 +77,17 @@ def remember_code(chosen: LessonSet, code: str) -> None:
         keep_code(chosen, code)
     except StorageError as error:
         note(f"The code could not be saved. {error.describe()}")
-        note(f"Add --code {code} to repeat this assignment, and to grade it.")
+        advice = _advise_option(f"--code {code}", "--resit" if _is_given("is_resit") else "")
+        note(f"To repeat this assignment, and to grade it, {advice}.")
+
+
+def _is_given(parameter: str) -> bool:
+    return bool(click.get_current_context().params.get(parameter))
+
+
+def _advise_option(option: str, excluded: str) -> str:
+    """Say to add an option, or to use it in place of a given one that it can't be combined with."""
+    return f"use {option} in place of {excluded}" if excluded else f"add {option}"
 
 
 class Handout:
@@ -126,4 +136,5 @@ class Handout:
             note("This is for the whole class: each student enters a name or ID. For personal links, add --class FILE.")
         for text in (*known.notes, plural(len(rows), "student")) if known else ():
             note(text)
-        note(f"The code for this assignment is {self.code}. For new numbers, add --resit.")
+        advice = _advise_option("--resit", "--code" if _is_given("code") else "")
+        note(f"The code for this assignment is {self.code}. For new numbers, {advice}.")

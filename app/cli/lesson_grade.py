@@ -78,19 +78,19 @@ def grade_files(
     asked = {name for problem in report.problems for name in (problem.hand_in, problem.alias)}
     for hand_in in decided.matches.keys() - asked:
         note(f"--match has no effect on {hand_in}, since no hand-in of that name is in doubt")
-    for text in (*(problem.text for problem in report.problems), *_iter_advice(report)):
+    for text in (*(problem.text for problem in report.problems), *_iter_advice(report, budgets)):
         note(text)
     return report
 
 
-def _iter_advice(report: ClassReport) -> Iterator[str]:
+def _iter_advice(report: ClassReport, budgets: int) -> Iterator[str]:
     """Yield the options that do what the desk has buttons for."""
     if problem := next((problem for problem in report.problems if problem.hand_in), None):
         yield f'To say whose work it is, add --match "{problem.hand_in}=STUDENT", with a name or ID from the list'
     if problem := next((problem for problem in report.problems if problem.code), None):
         yield f"To mark that sitting instead, add --code {problem.code}"
     if any(grade.may_go_on for grade in report.grades):
-        yield "To grade it anyway, use a larger --budget, such as 100"
+        yield f"To grade it anyway, use a larger --budget, such as {100 * budgets}"
 
 
 def _grade_all(submissions: Sequence[Submission], budgets: int) -> list[HomeworkGrade]:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from app.base.storage.installation import name_program
+from app.base.storage.installation import name_command
 from app.cli.base import ascii_option, debug_option, get_state, open_saves, saves_option
 from app.cli.root_group import RootGroup
 from app.cli.scenario_options import build_settings, consensus_option, nodes_option, settings_option
@@ -116,7 +116,8 @@ def open_interface(
     scenario. Errors in the source are raised before the screen switches.
     """
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
-        raise click.ClickException(f"The interface needs a terminal. Without one, use '{name_program()} run'.")
+        command = name_command("run", "classroom")
+        raise click.ClickException(f"The interface needs a terminal. Without one, try '{command}'.")
     gc.disable()  # until all has been imported, since nothing of it is garbage
     os.environ.setdefault("TEXTUAL_FPS", "120")  # read on import; halves the delay after a key press
     app = build_interface(source, seed, settings, is_presented=is_presented)

@@ -72,6 +72,8 @@ def _describe(error: Exception, root: click.Command, arguments: Sequence[str] = 
     if isinstance(error, MissingProtocol):
         from app.cli.protocol_files import name_without_files
 
+        if not read_line(root, arguments).has_option("--protocol"):
+            return f"{error.need}, which this command can't load. The commands play, tell and replay can.", 1
         return error.describe(name_without_files(arguments)), 1
     if isinstance(error, click.Abort):
         is_interrupt = isinstance(error.__cause__ or error.__context__, KeyboardInterrupt)

@@ -8,7 +8,7 @@ import click
 import msgspec
 
 from app.base.formatting import format_amount, plural
-from app.base.storage.errors import ExistingFile
+from app.base.storage.errors import ExistingSave
 from app.base.storage.save_names import check_name
 from app.base.storage.saves import make_identity
 from app.cli.base import (
@@ -118,11 +118,10 @@ def _note_refusals(simulation: Simulation) -> None:
 
 
 def check_is_free(name: str) -> None:
-    """Check that no save has this name, before a long run. Raises ExistingFile, InvalidInput."""
+    """Check that no save has this name, before a long run. Raises ExistingSave, InvalidInput."""
     saves = open_saves()
     if not saves.is_free(check_name(name)):
-        path = saves.get_entry(name).path
-        raise ExistingFile(f"{path} already exists. Use another name, or add --force to overwrite the file.")
+        raise ExistingSave(saves.get_entry(name).path)
 
 
 def _describe_energy(report: dict[str, Any]) -> str:

@@ -12,7 +12,7 @@ import click
 from app.base.chart_export import DataPoint, DataSeries, build_csv, build_svg
 from app.base.formatting import format_clock, format_count
 from app.base.storage.atomic import write_new
-from app.cli.base import json_option, print_result, print_table, print_text, seed_option, show_progress
+from app.cli.base import json_option, print_result, print_text, seed_option, show_progress
 from app.cli.lab import lab
 from app.cli.lab.selfish_mining import BuildStrategy, SelfishMiningResult, SelfishMiningSetup, compute_selfish_mining
 from app.cli.scenario_options import scenario_options
@@ -283,8 +283,10 @@ def run_attack(
     from chain.scenario import build
 
     if name is None:
-        rows = [(attack.name, f"chainroom play {attack.scenario}", attack.summary) for attack in list_attacks()]
-        print_table([("ATTACK", "TO WATCH IT", "WHAT HAPPENS"), *rows])
+        listed = list_attacks()
+        rows = [(attack.name, f"chainroom play {attack.scenario}", attack.summary) for attack in listed]
+        fields = [{"name": attack.name, "scenario": attack.scenario, "summary": attack.summary} for attack in listed]
+        print_result(as_json, fields, [("ATTACK", "TO WATCH IT", "WHAT HAPPENS"), *rows])
         return
     attacks = {attack.name: attack for attack in NETWORK_ATTACKS}
     if name not in attacks:

@@ -7,8 +7,10 @@ from typing import Final
 
 import click
 
-from app.cli.slips.typed import Given
-from app.cli.slips.values import find_usual_setting, get_kind, list_attacks, list_protocols, list_stored
+from app.cli.base import get_state
+from app.cli.slips.settings import find_usual_setting
+from app.cli.slips.typed import Given, TypedLine
+from app.cli.slips.values import get_kind, list_attacks, list_protocols, list_stored
 from chain.errors import Mistake
 from chain.wording import SPANS, TYPED_SPANS, join_choices, name_subject, quote_value
 
@@ -20,7 +22,8 @@ _THINGS: Final[Sequence[tuple[str, Callable[[], Iterable[str]], str]]] = (
     ("an attack", list_attacks, "lab attack run"),
 )
 """Kinds of names, each with the command that takes it."""
-SETTINGS: Final = ("A.B=VALUE", "A.B=1,2,4")
+_VARIATION: Final = "A.B=1,2,4"
+SETTINGS: Final = ("A.B=VALUE", _VARIATION)
 """The placeholders of options that set keys."""
 
 
@@ -31,8 +34,33 @@ def offer(alternatives: Iterable[str]) -> str:
 
 def offer_correction(given: Given) -> str:
     """Return the nearest values, or an empty string."""
-    corrected = get_kind(given.context.command, given.parameter).correct(given.typed)
-    return offer_values(given, corrected)
+    kind = get_kind(given.context.command, given.parameter)
+    if kind.accepts and kind.accepts(given.typed):
+        return ""
+    return _offer_repetition(given, given.typed) or offer_values(given, kind.correct(given.typed))
+
+
+def _offer_repetition(given: Given, text: str) -> str:
+    """Offer to give the values in a text one by one, or return an empty string."""
+    values = get_kind(given.context.command, given.parameter).split(text) if given.is_repeatable() else []
+    return offer([" ".join(map(given.write, values))]) if values else ""
+
+
+def explain_split_value(line: TypedLine, most: int) -> str:
+    """Say how to write a value that has run on into ``most`` further words; nothing if no value has."""
+    for given in (given for given in line.values if given.option):
+        kind = get_kind(given.context.command, given.parameter)
+        following = line.list_words_after(given)[:most]
+        for count in range(len(following), 0, -1):
+            words = [given.typed, *following[:count]]
+            text = " ".join(words)
+            if advice := _offer_repetition(given, text):
+                return f"{given.option} takes one value at a time. {advice}"
+            spellings = [*kind.correct(text), text]
+            joined = [value for value in spellings if value not in words and kind.accepts and kind.accepts(value)]
+            if advice := offer_values(given, joined[:1]):
+                return f"{given.option} takes its value as one word. {advice}"
+    return ""
 
 
 def offer_values(given: Given, values: Sequence[str]) -> str:
@@ -43,9 +71,11 @@ def offer_values(given: Given, values: Sequence[str]) -> str:
 
 
 def give_example(given: Given) -> str:
-    """Return a good value, as in ``Example: --until 30m``."""
-    usual = find_usual_setting(given.typed) if given.parameter.metavar in SETTINGS and given.typed else ""
-    return f"Example: {given.write(usual or get_kind(given.context.command, given.parameter).example)}"
+    """Return a good value, as in ``Example: --until 30m``; nothing if that is the value which has been refused."""
+    metavar = given.parameter.metavar
+    usual = find_usual_setting(given.typed, has_several=metavar == _VARIATION) if metavar in SETTINGS else ""
+    example = usual or get_kind(given.context.command, given.parameter).example
+    return "" if example == given.typed else f"Example: {given.write(example)}"
 
 
 def refuse(given: Given, label: str, mistake: Mistake) -> str:
@@ -54,7 +84,9 @@ def refuse(given: Given, label: str, mistake: Mistake) -> str:
         return mistake.describe(label)
     if correction := offer_correction(given):
         return f"{label or name_subject(mistake.key)} can't be {quote_value(given.typed) or 'empty'}. {correction}"
-    return f"{mistake.describe(label)} {give_example(given)}"
+    if " --" in mistake.allowed:  # it depends on another option, which a fixed example can't follow
+        return mistake.describe(label)
+    return f"{mistake.describe(label)} {give_example(given)}".rstrip()
 
 
 def explain_thing(word: str, context: click.Context) -> str:
@@ -62,5 +94,7 @@ def explain_thing(word: str, context: click.Context) -> str:
     things = sorted(_THINGS, key=lambda thing: not f"chainroom {thing[2]}".startswith(context.command_path))
     for noun, list_known, command in things:
         if word in list_known():
-            return f"That is {noun}. Try chainroom {command} {shlex.quote(word)}"
+            folder = get_state().saves
+            words = [word, "--saves", str(folder)] if folder and word in list_stored("save") else [word]
+            return f"That is {noun}. Try chainroom {command} {shlex.join(words)}"
     return ""

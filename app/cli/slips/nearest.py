@@ -1,9 +1,13 @@
-"""Which names a mistyped word may have been meant for."""
+"""Which names or spans a mistyped word may have been meant for."""
 
 import re
 from collections.abc import Iterable
+from contextlib import suppress
 from difflib import SequenceMatcher
 from typing import Final
+
+from chain.errors import InvalidInput
+from chain.units import parse_span
 
 MAX_OFFERS: Final = 4
 LEAST_LIKENESS: Final = 0.66
@@ -33,6 +37,14 @@ OTHER_WORDS: Final = {
     "snowman": "avalanche",
 }
 """What people type for a name, when its letters don't tell."""
+_UNITS: Final = {
+    "ms": "milli[a-z]*|msecs?",
+    "s": "sec[a-z]*",
+    "m": "min[a-z]*",
+    "h": "hours?|hrs?",
+    "d": "days?",
+    "w": "weeks?",
+}
 
 
 def fold(text: str) -> str:
@@ -63,3 +75,27 @@ def _measure_likeness(word: str, name: str) -> float:
     ratio = max(SequenceMatcher(None, word, fold(spelling)).ratio() for spelling in (name, last))
     is_part = len(word) > 2 and (word in parts or fold(name).startswith(word))
     return max(ratio, 0.8) if is_part else ratio
+
+
+def correct_name(text: str, names: Iterable[str]) -> list[str]:
+    """Return the nearest names, or nothing if the text is one of them."""
+    names = list(names)
+    return [] if text in names else find_nearest(text, names)
+
+
+def is_span(text: str) -> bool:
+    """Return whether a text is a span of time."""
+    with suppress(InvalidInput):
+        return parse_span(text) >= 0
+    return False
+
+
+def correct_span(text: str) -> list[str]:
+    """Add the missing unit, or shorten one that was spelt out."""
+    if is_span(text):
+        return []
+    short = text.strip().lower().replace(",", ".")
+    for unit, words in _UNITS.items():
+        short = re.sub(rf"(?<=\d)\s*({words}|{unit})(?![a-z])", unit, short)
+    candidates = [f"{short}s", f"{short}m"] if short[-1:].isdecimal() else [short]
+    return [candidate for candidate in candidates if is_span(candidate)]

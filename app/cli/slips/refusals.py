@@ -3,15 +3,24 @@
 import os
 import re
 from contextlib import suppress
+from pathlib import Path
 
 from app.base.formatting import to_sentence
 from app.base.storage.errors import ExistingFile, ExistingSave, MissingFile, StorageError, UnknownName
 from app.cli.base import HELP
 from app.cli.scenario_options import SHORT_FOR
-from app.cli.slips.advice import SETTINGS, explain_thing, give_example, offer_correction, offer_values, refuse
+from app.cli.slips.advice import (
+    SETTINGS,
+    explain_split_value,
+    explain_thing,
+    give_example,
+    offer_correction,
+    offer_values,
+    refuse,
+)
 from app.cli.slips.nearest import fold
 from app.cli.slips.typed import Given, TypedLine, name_parameter
-from app.cli.slips.values import correct_file
+from app.cli.slips.values import correct_file, get_kind
 from chain.errors import (
     ChainroomError,
     ExplainedMistake,
@@ -58,17 +67,31 @@ def _explain_name(error: UnknownName, line: TypedLine) -> str:
     else:
         files = correct_file(given.typed) if os.path.splitext(given.typed)[1] else []
         advice = explain_thing(given.typed, given.context) or offer_values(given, files) or offer_correction(given)
-    text = f"{error.fact}. {advice}" if advice else f"{str(error).rstrip('.')}. {give_example(given)}"
+    advice = advice or _explain_stray_word(given.typed, line)
+    text = f"{error.fact}. {advice}" if advice else f"{str(error).rstrip('.')}. {give_example(given)}".rstrip()
     return f"{given.option}: {text}" if given.option else text
 
 
+def _explain_stray_word(word: str, line: TypedLine) -> str:
+    """Say how to keep a word in the option's value that it follows, or return an empty string."""
+    for given in line.values:
+        if given.option and line.list_words_after(given)[:1] == [word]:
+            if " " in get_kind(given.context.command, given.parameter).example:
+                return f"If it is part of {given.option}, put that value in quotes. {give_example(given)}".rstrip()
+            return explain_split_value(line, 1)
+    return ""
+
+
 def _explain_existing(error: ExistingFile, line: TypedLine) -> str:
-    options = {name for parameter in line.context.command.params for name in parameter.opts}
-    if "--force" not in options or "--force" in line.words:
+    if line.has_option("--force") and "--force" not in line.words:
+        if not isinstance(error, ExistingSave):
+            return f"{error}. Use --force to overwrite it."
+        naming = "--name to choose" if line.has_option("--name") else "choose"
+        return f"{error}. Use --force to replace it, or {naming} another name."
+    is_typed = any(Path(given.typed).stem == Path(error.where).stem for given in line.values)
+    if is_typed or isinstance(error, ExistingSave):
         return f"{error}. Choose another name."
-    if isinstance(error, ExistingSave) and "--name" in options:
-        return f"{error}. Use --force to replace it, or --name to choose another name."
-    return f"{error}. Use --force to overwrite it."
+    return f"{error}. Move or delete it first."
 
 
 def _explain_file(error: StorageError, line: TypedLine) -> str:
@@ -81,7 +104,7 @@ def _explain_file(error: StorageError, line: TypedLine) -> str:
         return text
     if near := correct_file(given.typed):
         return f"{text} {offer_values(given, near)}"
-    return f"{text} {give_example(given)}" if given.option else text
+    return f"{text} {give_example(given)}".rstrip() if given.option else text
 
 
 def _explain_mistake(mistake: Mistake, error: InvalidInput, line: TypedLine) -> str:

@@ -4,6 +4,7 @@ import shlex
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from itertools import pairwise, takewhile
 from typing import NamedTuple
 
 import click
@@ -24,6 +25,10 @@ class Given(NamedTuple):
         """Return what to type for another value."""
         return f"{self.option} {shlex.quote(text)}".lstrip()
 
+    def is_repeatable(self) -> bool:
+        """Return whether the parameter takes several values, each on its own."""
+        return self.parameter.multiple or self.parameter.nargs == -1
+
 
 @dataclass
 class TypedLine:
@@ -42,6 +47,18 @@ class TypedLine:
             return ""
         typed = [word.partition("=")[0] if word.startswith("--") else word[:2] for word in self.words]
         return next((name for name in reversed(typed) if name in parameter.opts), name_parameter(parameter))
+
+    def list_words_after(self, given: Given) -> list[str]:
+        """Return the words between an option's value and the next option."""
+        names = given.parameter.opts
+        for position, (before, word) in enumerate(pairwise(["", *self.words]), 1):
+            if (before in names and word == given.typed) or word in (f"{name}={given.typed}" for name in names):
+                return [*takewhile(lambda other: not other.startswith("-"), self.words[position:])]
+        return []
+
+    def has_option(self, name: str) -> bool:
+        """Return whether the command has an option."""
+        return any(name in parameter.opts for parameter in self.context.command.params)
 
 
 def name_parameter(parameter: click.Parameter) -> str:

@@ -7,10 +7,11 @@ from typing import Final
 
 import click
 
-from app.cli.slips.advice import explain_thing, give_example, offer, refuse
-from app.cli.slips.nearest import find_nearest
+from app.cli.slips.advice import explain_split_value, explain_thing, give_example, offer, refuse
+from app.cli.slips.nearest import find_nearest, is_span
+from app.cli.slips.settings import is_key
 from app.cli.slips.typed import Given, TypedLine, name_parameter
-from app.cli.slips.values import describe_number, get_kind, is_accepted, is_key, is_span, list_protocols, list_stored
+from app.cli.slips.values import describe_number, get_kind, is_accepted, list_protocols, list_stored
 from chain.errors import Mistake, WrongValue, format_value
 from chain.wording import join_choices
 
@@ -38,7 +39,9 @@ def _explain(error: click.UsageError, context: click.Context, line: TypedLine) -
         case click.BadParameter(param=click.Parameter() as parameter):
             return _explain_value(error, parameter, line)
     if line.rest and isinstance(line.context.command, click.Group):
-        return _explain_unknown_command(line.rest[0], line.context.command, line.context)
+        return explain_split_value(line, 1) or _explain_unknown_command(
+            line.rest[0], line.context.command, line.context
+        )
     return _explain_surplus(line) if line.rest else error.format_message()
 
 
@@ -148,7 +151,7 @@ def _explain_value(error: click.BadParameter, parameter: click.Parameter, line: 
         return refuse(given, label, WrongValue(label, "", given.typed, allowed))
     if refused:
         return refuse(given, label, Mistake(label, error.message))
-    return f"{label}: {error.message.rstrip('.')}. {give_example(given)}"
+    return f"{label}: {error.message.rstrip('.')}. {give_example(given)}".rstrip()
 
 
 def _explain_surplus(line: TypedLine) -> str:
@@ -157,22 +160,39 @@ def _explain_surplus(line: TypedLine) -> str:
     word = line.rest[0]
     if word.startswith(_DASHES):
         return "An option begins with two hyphens. A word processor may have turned them into a dash"
+    if advice := explain_split_value(line, len(line.rest)) or _explain_missing_name(word, line):
+        return advice
     position = len(line.words) - 1 - line.words[::-1].index(word)
     flag, option = (_find_option(context, line.words[max(0, position - back)]) for back in (1, 2))
-    meant = _guess_option(word, context)
-    if meant is not None and all(given.parameter is not meant for given in line.values):
-        return f"{word!r} needs an option name before it. Try {name_parameter(meant)} {shlex.quote(word)}"
     if flag is not None and flag.is_flag:
         return f"There are too many arguments, and {_explain_count(flag, context, line, '')}"
     if option is not None and not option.is_flag:
-        return _explain_count(option, context, line, "takes one value. If it contains spaces, put it in quotes")
+        need = "takes one value"
+        if get_kind(context.command, option).accepts is None:
+            need += ". If it contains spaces, put it in quotes"
+        if option.multiple:
+            need += ". For several values, repeat the option"
+        return _explain_count(option, context, line, need)
     if arguments := _list_arguments(context):
         advice = 'If a name contains spaces, put it in quotes, as in "Week 3"'
         return f"Too many arguments. This command takes {join_choices(arguments, 'and')}. {advice}"
     return "This command takes no arguments"
 
 
-def _guess_option(word: str, context: click.Context) -> click.Option | None:
+def _explain_missing_name(word: str, line: TypedLine) -> str:
+    """Name the option that a word is a value for, or return an empty string."""
     key, equals, _ = word.partition("=")
-    fits = {"--until": is_span(word), "--consensus": word in list_protocols(), "--set": equals and is_key(key)}
-    return next((_find_option(context, name) for name in fits if fits[name]), None)
+    is_setting = equals and is_key(key)
+    fits = {
+        "--until": is_span(word),
+        "--consensus": word in list_protocols(),
+        "--vary": is_setting and "," in word,
+        "--set": is_setting,
+    }
+    for name in (name for name in fits if fits[name]):
+        option = _find_option(line.context, name)
+        if option is None or (not option.multiple and any(given.parameter is option for given in line.values)):
+            continue
+        if values := get_kind(line.context.command, option).list_meant(word):
+            return f"{word!r} needs an option name before it. Try {name} {shlex.quote(values[0])}"
+    return ""

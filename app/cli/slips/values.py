@@ -1,31 +1,24 @@
 """What each option and argument takes: an example, and how to correct a value that is nearly right."""
 
 import re
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
+from functools import partial
+from os.path import isfile
 from pathlib import Path
-from typing import Any, Final, Literal, NamedTuple, get_args, get_origin
+from typing import Any, Final, NamedTuple
 
 import click
 
-from app.cli.base import PROTOCOL_KEY
 from app.cli.completion import list_files
-from app.cli.scenario_options import SHORT_FOR
-from app.cli.slips.nearest import find_nearest
+from app.cli.slips.nearest import correct_name, correct_span, find_nearest, is_span
+from app.cli.slips.settings import correct_setting, is_setting, is_variation
 from app.cli.slips.typed import name_parameter
 from chain.errors import ChainroomError, InvalidInput
-from chain.units import Span, parse_span
 
 Correct = Callable[[str], list[str]]
 """Returns what may have been meant; nothing if the text is right, or far from anything that is."""
-_UNITS: Final = {
-    "ms": "milli[a-z]*|msecs?",
-    "s": "sec[a-z]*",
-    "m": "min[a-z]*",
-    "h": "hours?|hrs?",
-    "d": "days?",
-    "w": "weeks?",
-}
+Accepts = Callable[[str], bool]
 
 
 class Kind(NamedTuple):
@@ -35,6 +28,24 @@ class Kind(NamedTuple):
     correct: Correct = lambda _: []
     advice: str = ""
     """What to give if the value is missing, where the example doesn't make that clear."""
+    accepts: Accepts | None = None
+    """Whether a value is certainly right. Free text has none, and only free text may simply lack its quotes."""
+
+    def list_meant(self, text: str) -> list[str]:
+        """Return the text if it is certainly right, or else the nearest values that are."""
+        if self.accepts is None:
+            return []
+        return [text] if self.accepts(text) else [*filter(self.accepts, self.correct(text))]
+
+    def split(self, text: str) -> list[str]:
+        """Return the values in a text that holds several of them, or else nothing."""
+        if self.list_meant(text.replace(" ", "-")) == [text.replace(" ", "-")]:  # such as "proof of work"
+            return []
+        for separator in (r"[\s,;]+", r"[\s;]+", "[,;]"):  # a setting may contain commas or spaces
+            meant = [self.list_meant(part.strip()) for part in re.split(separator, text) if part.strip()]
+            if len(meant) > 1 and all(meant):
+                return [near[0] for near in meant]
+        return []
 
 
 # Names -----------------------------------------------------------------------------------------------------------
@@ -67,6 +78,20 @@ def list_attacks() -> Iterable[str]:
     return [attack.name for attack in NETWORK_ATTACKS]
 
 
+def _list_lessons() -> Iterable[str]:
+    from app.course.sets import list_groups
+
+    return [*list_stored("lesson"), *list_groups()]
+
+
+def _is_check(text: str) -> bool:
+    from app.cli.check import choose_checks
+
+    with suppress(InvalidInput):
+        return bool(choose_checks(False, (text,)))
+    return False
+
+
 def _list_strategies() -> Iterable[str]:
     from chain.lab.mining_strategies import STRATEGIES
 
@@ -95,13 +120,8 @@ def _list_fault_words() -> Iterable[str]:
 # Corrections -----------------------------------------------------------------------------------------------------
 
 
-def _correct_name(text: str, names: Iterable[str]) -> list[str]:
-    names = list(names)
-    return [] if text in names else find_nearest(text, names)
-
-
 def _one_of(list_known: Callable[[], Iterable[str]]) -> Correct:
-    return lambda text: _correct_name(text, list_known())
+    return lambda text: correct_name(text, list_known())
 
 
 def _stored(kinds: str) -> Correct:
@@ -119,24 +139,6 @@ def _several(correct: Correct, separator: str = ",") -> Correct:
     return correct_each
 
 
-def is_span(text: str) -> bool:
-    """Return whether a text is a span of time."""
-    with suppress(InvalidInput):
-        return parse_span(text) >= 0
-    return False
-
-
-def _correct_span(text: str) -> list[str]:
-    """Add the missing unit, or shorten one that was spelt out."""
-    if is_span(text):
-        return []
-    short = text.strip().lower().replace(",", ".")
-    for unit, words in _UNITS.items():
-        short = re.sub(rf"(?<=\d)\s*({words}|{unit})(?![a-z])", unit, short)
-    candidates = [f"{short}s", f"{short}m"] if short[-1:].isdecimal() else [short]
-    return [candidate for candidate in candidates if is_span(candidate)]
-
-
 def _correct_fault(text: str) -> list[str]:
     """Add the missing time, and correct the words and the spans."""
     from chain.simulation.commands import FAULTS
@@ -145,23 +147,28 @@ def _correct_fault(text: str) -> list[str]:
     at, _, rest = timed.partition(" ")
     words, separator, duration = rest.partition(" for ")
     known = list(_list_fault_words())
-    correct_words = _several(lambda word: [] if re.search(r"\d", word) else _correct_name(word.lower(), known), " ")
-    at = [at, *_correct_span(at)][-1]
+    correct_words = _several(lambda word: [] if re.search(r"\d", word) else correct_name(word.lower(), known), " ")
+    at = [at, *correct_span(at)][-1]
     words = [words, *correct_words(words)][-1]
-    duration = [duration, *_correct_span(duration)][-1]
+    duration = [duration, *correct_span(duration)][-1]
     corrected = f"{at} {words}{separator}{duration}".strip()
     is_fault = is_span(at) and words.partition(" ")[0] in FAULTS
     return [corrected] if is_fault and corrected != text.strip() else []
 
 
+def _correct_pair(text: str) -> list[str]:
+    """Put a comma between two names."""
+    names = re.findall(r"\w+", text)
+    return [",".join(names)] if len(names) == 2 and ",".join(names) != text else []
+
+
 def _correct_lesson(text: str) -> list[str]:
     """Find a lesson by a similar name, or by its number in ``lesson list``."""
     from app.course.catalogue import list_headings
-    from app.course.sets import list_groups
 
     if text.isdecimal():
         return [lesson.name for lesson in list_headings() if str(lesson.number) == text]
-    return _correct_name(text, [*list_stored("lesson"), *list_groups()])
+    return correct_name(text, _list_lessons())
 
 
 def correct_file(text: str) -> list[str]:
@@ -197,88 +204,37 @@ def is_accepted(text: str, kind: "click.ParamType[Any]") -> bool:
     return False
 
 
-# Settings --------------------------------------------------------------------------------------------------------
-
-
-def _iter_fields(struct: type, prefix: str = "") -> Iterator[tuple[str, Any]]:
-    import msgspec
-
-    for field in msgspec.structs.fields(struct):
-        if isinstance(field.default, msgspec.Struct):
-            yield from _iter_fields(type(field.default), f"{prefix}{field.encode_name}.")
-        else:
-            yield prefix + field.encode_name, field
-
-
-def _get_fields() -> dict[str, Any]:
-    """Return the field of each key that ``--set`` can reach."""
-    from chain.consensus.registry import PROTOCOLS
-    from chain.scenario import Scenario
-
-    fields = dict(_iter_fields(Scenario))
-    for protocol in PROTOCOLS.values():
-        fields.update(_iter_fields(protocol.parameters, "consensus."))
-    del fields["consensus"]
-    return fields
-
-
-def _get_correction(key: str, field: Any) -> Correct:
-    if key == PROTOCOL_KEY:
-        return _one_of(list_protocols)
-    if get_origin(field.type) is Literal:
-        return _one_of(lambda: map(str, get_args(field.type)))
-    return _correct_span if field.type is Span else lambda _: []
-
-
-def _find_keys(typed: str, keys: Collection[str]) -> list[str]:
-    """Return the key itself or the nearest ones. Only last parts are compared, since keys share their tables."""
-    if typed in keys:
-        return [typed]
-    if any(key.startswith(f"{typed}.") for key in keys):  # a table, whose error lists its keys
-        return []
-    table, _, last = typed.rpartition(".")
-    near = find_nearest(last, keys)
-    siblings = [key for key in keys if key.rpartition(".")[0] == table]
-    is_misplaced = any(key.rpartition(".")[2] == last and "." in key for key in near)
-    if table and not is_misplaced:
-        return find_nearest(last, siblings) or near
-    return [key for key in near if key in siblings] or near
-
-
-def _correct_setting(text: str, *, has_several: bool = False) -> list[str]:
-    key, _, value = (part.strip() for part in text.partition("="))
-    if not value or value.startswith("{") or key.startswith("public."):  # tables have keys of their own
-        return []
-    fields = _get_fields()
-    corrected = []
-    for meant in [SHORT_FOR[key]] if key in SHORT_FOR else _find_keys(key, fields):
-        correct = _get_correction(meant, fields[meant])
-        values = _several(correct)(value) if has_several else correct(value)
-        corrected += [f"{meant}={other}" for other in values or [value] if (meant, other) != (key, value)]
-    return corrected
-
-
-def is_key(text: str) -> bool:
-    """Return whether a text is a key of scenarios, or the last part of one."""
-    return any(text in (key, key.rpartition(".")[2]) for key in (*_get_fields(), *SHORT_FOR))
-
-
-def find_usual_setting(text: str) -> str:
-    """Return a setting with the default of its key, or an empty string if that would be no help."""
-    key = text.partition("=")[0].strip()
-    default = getattr(_get_fields().get(key), "default", "")
-    value = str(default).lower() if isinstance(default, int | float | str) else ""
-    return f"{key}={value}" if value else ""
-
-
 # Kinds -----------------------------------------------------------------------------------------------------------
+
+
+def _name_from(example: str, list_known: Callable[[], Iterable[str]]) -> Kind:
+    """Return the kind of a name from a fixed list."""
+    return Kind(example, _one_of(list_known), accepts=lambda text: text in list_known())
+
+
+def _span(example: str) -> Kind:
+    return Kind(example, correct_span, accepts=is_span)
+
+
+def _list_of(example: str, kind: Kind) -> Kind:
+    """Return the kind of a list with commas."""
+
+    def correct(text: str) -> list[str]:
+        names = ",".join(kind.split(text)) or text
+        return _several(kind.correct)(names) or ([] if names == text else [names])
+
+    def accepts(text: str) -> bool:
+        return all(kind.list_meant(name) == [name] for name in text.split(","))
+
+    return Kind(example, correct, accepts=accepts)
+
 
 _SOURCE: Final = Kind("classroom", _stored("scenario save"))
 _SAVE: Final = Kind("a-fork", _stored("save"), "Give the name of a saved run, as shown by 'chainroom saves list'.")
 _SCENARIO: Final = Kind("classroom", _stored("scenario"))
-_LESSON: Final = Kind("forks", _correct_lesson)
-_PROTOCOL: Final = Kind("raft", _one_of(list_protocols))
-_METRIC: Final = Kind("fees", _one_of(_list_metrics))
+_LESSON: Final = Kind("forks", _correct_lesson, accepts=lambda text: text in _list_lessons())
+_PROTOCOL: Final = Kind("raft", _one_of(list_protocols), accepts=lambda text: text in list_protocols() or isfile(text))
+_METRIC: Final = _name_from("fees", _list_metrics)
 _ACCOUNT: Final = Kind("Main")
 _ADDRESS: Final = Kind("cr1qrwk93y3tz7xp226ly2hxpzmhk60jr0rznpx8v8")
 KINDS: Final = {
@@ -287,12 +243,13 @@ KINDS: Final = {
     "SAVE": _SAVE,
     "SCENARIO|SAVE": _SOURCE,
     "SCENARIO|SAVE|MOMENT": _SOURCE,
-    "NAMES": Kind("forks", _several(_LESSON.correct)),
-    "SPAN": Kind("30m", _correct_span),
+    "NAMES": _LESSON,
+    "SPAN": _span("30m"),
     "WHEN": Kind("in 10m"),
-    "A,B,C": Kind("proof-of-work,raft", _several(_PROTOCOL.correct)),
-    "A.B=VALUE": Kind("consensus.interval=5s", _correct_setting),
-    "A.B=1,2,4": Kind("network.degree=2,3,4", lambda text: _correct_setting(text, has_several=True)),
+    "A,B,C": _list_of("proof-of-work,raft", _PROTOCOL),
+    "A.B=VALUE": Kind("consensus.interval=5s", correct_setting, accepts=is_setting),
+    "A.B=1,2,4": Kind("network.degree=2,3,4", partial(correct_setting, has_several=True), accepts=is_variation),
+    "X,Y": Kind("capacity_per_s,stale_rate", _correct_pair, accepts=lambda text: bool(re.fullmatch(r"\w+,\w+", text))),
     "FILE_OR_HEX": Kind("block.hex"),
     "HASH": Kind("ab" * 32),
     "URL": Kind("https://example.org/chainroom"),
@@ -308,7 +265,7 @@ KINDS: Final = {
     "--consensus": _PROTOCOL,
     "--protocol": Kind("./mine.py"),
     "--nodes": Kind("20"),
-    "--node": Kind("3"),
+    "--node": Kind("0"),
     "--seed": Kind("7"),
     "--fault": Kind("5m partition europe for 2m", _correct_fault),
     "--scenario": _SCENARIO,
@@ -353,9 +310,14 @@ KINDS: Final = {
     "serve --address": Kind("127.0.0.1"),
     "analyse --address": _ACCOUNT,
     "check --protocol": _PROTOCOL,
-    "check --only": Kind("stale"),
+    "check --only": Kind("stale", accepts=_is_check),
+    "grade --set": _list_of("forks", _LESSON),
+    "run --since": _span("0s"),
+    "replay --since": _span("0s"),
+    "propose ACCOUNT": Kind("Savings"),
+    "inspect --esplora": Kind("https://blockstream.info/api"),
     "restore --preset": Kind("ethereum", _one_of(_list_presets)),
-    "futures --at": Kind("1m", _correct_span),
+    "futures --at": _span("1m"),
     "inspect FILE_OR_HEX": Kind("genesis", _one_of(_list_examples)),
     "run NAME": Kind("eclipse", _one_of(list_attacks)),
     "check FILE": _LESSON,
@@ -371,6 +333,8 @@ FILES: Final = {
     "--many": "payments.csv",
     "--svg": "plot.svg",
     "--out": "package.zip",
+    "--to": "combined.json",
+    "TARGET": "new.json",
     "--starter": "mine.py",
     "--certificate": "certificate.pem",
     "--key": "key.pem",
@@ -378,7 +342,7 @@ FILES: Final = {
     "--passphrase-file": "passphrase.txt",
     "--words-file": "words.txt",
 }
-"""Examples of paths that are not JSON files."""
+"""Examples of paths other than that of a JSON file to read."""
 
 
 def get_kind(command: click.Command, parameter: click.Parameter) -> Kind:
@@ -387,13 +351,13 @@ def get_kind(command: click.Command, parameter: click.Parameter) -> Kind:
     kind: Any = parameter.type
     if isinstance(kind, click.Choice):
         choices: Sequence[str] = kind.choices
-        return Kind(choices[0], _one_of(lambda: choices))
+        return _name_from(choices[0], lambda: choices)
     known = [KINDS[key] for key in (f"{command.name} {name}", parameter.metavar, name) if key in KINDS]
     default = parameter.default[0] if isinstance(parameter.default, list | tuple) else parameter.default
     example = str(default) if isinstance(default, str | int | float) else ""
     if describe_number(kind):
         example = known[0].example if known else example or "10"
-        return Kind(example, lambda text: _correct_number(text, kind))
+        return Kind(example, partial(_correct_number, kind=kind), accepts=partial(is_accepted, kind=kind))
     if known:
         return known[0]
     if isinstance(kind, click.Path):

@@ -1,6 +1,7 @@
 """An isolated command line: each test has its own home, no terminal, and none of the user's variables."""
 
 import re
+import shlex
 from collections.abc import Callable
 from pathlib import Path
 
@@ -34,6 +35,13 @@ def chainroom(home: Path) -> Chainroom:
         return CliRunner().invoke(cli, [str(arg) for arg in args], input=stdin, prog_name="chainroom")
 
     return run
+
+
+@pytest.fixture
+def shell(chainroom: Chainroom, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str], Result]:
+    """Run ``chainroom`` with a line of words, in an empty folder."""
+    monkeypatch.chdir(tmp_path)
+    return lambda line: chainroom(*shlex.split(line))
 
 
 @pytest.fixture

@@ -130,7 +130,7 @@ def test_explains_that_the_interface_needs_a_terminal() -> None:
     for arguments in ([], ["play"], ["play", "quiet"]):
         result = run_python("-m", "app", *arguments)
         assert result.returncode == 1
-        message = "chainroom: The interface needs a terminal. Without one, use '(.*) run'.\n"
+        message = "chainroom: The interface needs a terminal. Without one, try '(.*) run classroom'.\n"
         program = re.fullmatch(message, result.stderr)[1]  # as a shell finds it
         assert subprocess.check_output([program, "--version"], text=True).startswith("chainroom ")
 

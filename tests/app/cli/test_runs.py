@@ -130,7 +130,7 @@ def test_too_many_voters_are_noted_and_a_lack_of_memory_is_explained(
 def test_does_not_overwrite_a_save_by_default(chainroom: Chainroom, check_failure: CheckFailure, saved: Path) -> None:
     before = saved.read_bytes()
     again = ("run", "classroom", "--until", "1s", "--save", "one")
-    check_failure(chainroom(*again), "already exists. Use another name")
+    check_failure(chainroom(*again), "already exists. Use --force to replace it")
     assert saved.read_bytes() == before
     assert chainroom(*again, "--force").exit_code == 0
     assert saved.with_name("one.json.bak").read_bytes() == before

@@ -91,12 +91,6 @@ def write_call(context: click.Context, option: click.Option, name: str) -> list[
 
 
 @pytest.fixture
-def shell(chainroom: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
-    monkeypatch.chdir(tmp_path)
-    return lambda line: chainroom(*shlex.split(line))
-
-
-@pytest.fixture
 def furnished(shell: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """A wallet, and the files in NEEDS."""
     Path("password.txt").write_text("slow otter lamp 42")

@@ -264,7 +264,7 @@ def test_a_code_that_cannot_be_kept_stops_neither_links_nor_marks(trouble: str, 
     blocked.write_text("[{", encoding="utf-8")
     result = CliRunner().invoke(cli, ["lesson", "assign", EXAM.name, "--site", SITE, "--json"])
     [row] = json.loads(result.stdout)
-    assert f"Add --code {row['code']} to repeat" in result.stderr
+    assert f"and to grade it, add --code {row['code']}." in result.stderr
     grade({"a.zip": sit(add_student(row["link"].partition("#")[2], "1003"))}, write_list(ROWS))
     assert (read_marks(), blocked.read_text(encoding="utf-8")) == ({"1003": "1"}, "[{")
 
