@@ -17,6 +17,8 @@ from chain.wording import join_choices
 
 GROUPS: Final = ("lesson", "saves", "scenario", "wallet", "lab")
 """The commands that have commands. Finding them would import all others."""
+_NEW_NAME: Final = "save_as"
+"""Examples need this option, since they continue an included run, which can't be replaced."""
 _DASHES: Final = ("\N{EN DASH}", "\N{EM DASH}")
 
 
@@ -70,8 +72,11 @@ def _iter_nested(group: click.Group, context: click.Context) -> Iterator[str]:
 
 def _write_example(context: click.Context) -> str:
     """Return a command with its arguments and required options."""
-    parameters = context.command.params
-    required = [parameter for parameter in parameters if parameter.required or isinstance(parameter, click.Argument)]
+    required = [
+        parameter
+        for parameter in context.command.params
+        if parameter.required or isinstance(parameter, click.Argument) or parameter.name == _NEW_NAME
+    ]
     words = [context.command_path]
     for parameter in sorted(required, key=lambda parameter: isinstance(parameter, click.Option)):
         words += [name_parameter(parameter)] if isinstance(parameter, click.Option) else []

@@ -322,7 +322,7 @@ KINDS: Final = {
     "run NAME": Kind("eclipse", _one_of(list_attacks)),
     "check FILE": _LESSON,
     "export NAME": _SAVE,
-    "delete NAME": _SAVE,
+    "delete NAME": _SAVE._replace(example="my-run"),  # an included run can't be deleted
 }
 """Other options have their default as an example, or one from their type."""
 FILES: Final = {

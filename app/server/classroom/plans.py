@@ -1,5 +1,6 @@
 """A plan for a class: a TOML file of scenes, questions, lessons, drills and headings. See docs/teaching.md."""
 
+import shlex
 from functools import lru_cache
 from pathlib import Path
 from typing import Annotated, Final, Literal
@@ -126,7 +127,8 @@ def _check_usable(name: str) -> None:
     try:
         lesson = read_lesson(lessons[name])
     except InvalidLesson:
-        raise InvalidPlan(f"this lesson has mistakes. 'chainroom lesson check {name}' names them") from None
+        command = f"chainroom lesson check {shlex.quote(name)}"
+        raise InvalidPlan(f"this lesson has mistakes. “{command}” lists them") from None
     if lesson.needs_program:
         raise InvalidPlan(f"“{lesson.title}” needs the whole program, so phones can't follow it")
 

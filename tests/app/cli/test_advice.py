@@ -126,8 +126,11 @@ def test_advises_force_only_to_commands_that_have_it(shell: Any, wallet: None) -
 
 def test_analyse_says_that_an_address_works_in_place_of_an_account(shell: Any, wallet: None) -> None:
     assert "enter an address" in shell("analyse a-fork --address Bakery").stderr
-    sent = json.loads(shell("wallet send Main 5 --faucet --run a-fork --for 1m --save paid --json").stdout)
-    assert shell(f"analyse paid --address {sent['from']}").exit_code == 0
+
+
+def test_the_example_of_a_payment_can_be_sent(shell: Any, wallet: None) -> None:
+    result = shell(f"{take_suggestion(shell('wallet send Main 5'))} --faucet --for 1s")
+    assert result.exit_code == 0, result.output
 
 
 def test_advises_quotes_for_a_surname_that_was_taken_for_a_lesson(shell: Any, opened: list[object]) -> None:

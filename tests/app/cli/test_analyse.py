@@ -76,7 +76,7 @@ def test_reports_signals_and_a_portfolio(
     text = chainroom("analyse", exchange, "--metric", "fees", "--signal", "FeeTotNtv", "--address", address).stdout
     assert "\nSIGNAL ON FEES " in text
     assert "\nrisk per minute: volatility " in text
-    check_failure(chainroom("analyse", exchange, "--address", "cr1nobody"), "address")
+    check_failure(chainroom("analyse", exchange, "--address", "Bakery"), "enter an address")
     check_failure(chainroom("analyse", exchange, "--signal", "fes"), "Did you mean --signal fees?")
 
 
