@@ -121,6 +121,7 @@ SYNONYMS: Final = {
     "Show the public key": "pubkey, xpub",
     "Delete this wallet": "remove wallet, wipe, erase",
     # Contracts
+    "Call a contract": "call, call a function, use, interact, swap, approve, mint",
     "New contract": "solidity, vyper, compile, editor, write code, write a contract, create a contract, ide, remix, "
     "deploy",
     "Open a contract": "abi, artifact, import contract, load contract, upload, bytecode, foundry, hardhat, sol",
