@@ -1,6 +1,7 @@
 """A plan for a class: a TOML file of scenes, questions, lessons, drills and headings. See docs/teaching.md."""
 
 import shlex
+from difflib import get_close_matches
 from functools import lru_cache
 from pathlib import Path
 from typing import Annotated, Final, Literal
@@ -19,7 +20,6 @@ from app.course.validation import InvalidLesson
 from app.server.classroom.bait import BaitName
 from app.server.classroom.plan_forms import mend_syntax, mend_values
 from chain.errors import ChainroomError
-from chain.schema import suggest
 from chain.toml_reader import TomlReader
 
 SHIPPED_PLANS: Final = Path(__file__).parent / "shipped_plans"
@@ -71,9 +71,9 @@ class PlanPart(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     minutes: Annotated[int, Meta(ge=0, le=600)] = 0
     notes: Annotated[tuple[Paragraph, ...], Meta(max_length=10)] = ()
     """Only the teacher sees them."""
-    answers: Annotated[tuple[Answer, ...], Meta(min_length=2, max_length=4)] | None = None
+    answers: tuple[Answer, ...] | None = None
     """Without them, the part repeats an earlier question."""
-    right: Annotated[int, Meta(ge=1, le=4)] | None = None
+    right: Annotated[int, Meta(ge=1)] | None = None
     """The number of the right answer, from 1."""
     reveal: Long | None = None
     seconds: Annotated[int, Meta(ge=5, le=3600)] | None = None
@@ -123,7 +123,9 @@ def check_plan(text: str, file_name: str) -> ClassPlan:
 def _check_usable(name: str) -> None:
     lessons = find_names()
     if name not in lessons:
-        raise InvalidPlan(f"there is no lesson “{name}”{suggest(name, [*lessons])}. 'chainroom lesson list' names them")
+        near = get_close_matches(name, lessons, 1)
+        advice = f"Did you mean “{near[0]}”?" if near else "To see all lessons, run “chainroom lesson list”"
+        raise InvalidPlan(f"there is no lesson “{name}”. {advice}")
     try:
         lesson = read_lesson(lessons[name])
     except InvalidLesson:
@@ -173,14 +175,16 @@ def _check_controls(part: PlanPart) -> None:
 
 
 def _check_answers(reader: TomlReader, answers: tuple[str, ...], part: PlanPart, key: str) -> None:
-    if len(set(answers)) < len(answers):
+    if not 2 <= len(answers) <= 4:
+        reader.refuse(f"{key}.answers", f"a question needs two to four answers, but this one has {len(answers)}")
+    elif len(set(answers)) < len(answers):
         reader.refuse(f"{key}.answers", "two answers are the same")
     _check_right(reader, answers, part, key)
 
 
 def _check_right(reader: TomlReader, answers: tuple[str, ...], part: PlanPart, key: str) -> None:
-    if answers and part.right is not None and part.right > len(answers):
-        reader.refuse(f"{key}.right", f"there is no answer {part.right}, only {len(answers)}")
+    if len(answers) > 1 and part.right is not None and part.right > len(answers):
+        reader.refuse(f"{key}.right", f"this question has only {len(answers)} answers, numbered from 1")
 
 
 def _repeat_question(part: PlanPart, first: PlanPart) -> PlanPart:

@@ -45,11 +45,11 @@ async def test_the_guide_lists_the_shipped_plans_and_has_a_valid_example(ask) ->
         (f'scene = "lobby"\n{QUESTION}', "line 4: part[1]: a part needs exactly one of"),
         ('scene = "lobby"\nseconds = 30', "line 6: part[1].seconds: it belongs to a part with ask"),
         ('ask = "Why?"', "line 5: part[1].ask: add two to four answers, or repeat an earlier question"),
-        (f"{QUESTION}\nright = 3", "line 7: part[1].right: there is no answer 3, only 2"),
+        (f"{QUESTION}\nright = 3", "line 7: part[1].right: this question has only 2 answers, numbered from 1"),
         ('ask = "Why?"\nanswers = ["So", "So"]', "line 6: part[1].answers: two answers are the same"),
         (f'ask = "Why?"\nanswers = ["{"o" * 121}", "No"]', "answers[0] must be text in quotes (1 to 120 characters)"),
-        ('ask = "Why?"\nanswers = ["So"]', "a list with 1 entry. It must be a list with 2 to 4 entries"),
-        ('lesson = "dubble-spend"', ".lesson: there is no lesson “dubble-spend” (did you mean double-spend?)"),
+        ('ask = "Why?"\nanswers = ["So"]', "a question needs two to four answers, but this one has 1"),
+        ('lesson = "dubble-spend"', ".lesson: there is no lesson “dubble-spend”. Did you mean “double-spend”?"),
         ('lesson = "../forks"', "line 5: "),
     ],
 )
@@ -61,6 +61,26 @@ async def test_refuses_a_faulty_plan_with_its_line(ask, part: str, message: str)
     assert response.json()["detail"].startswith("mine.toml, line ")
     assert message in response.json()["detail"]
     assert (await teacher.get("/class")).json()["plan"] is None
+
+
+@pytest.mark.parametrize(
+    ("part", "advice", "wrong", "right"),
+    [
+        (f"{QUESTION}\nright = 3", "has only 2 answers, numbered from 1.", "3", "2"),
+        (f"{QUESTION}\nright = 7", "has only 2 answers, numbered from 1.", "7", "1"),
+        ('ask = "Why?"\nanswers = ["A", "B", "C", "D", "E"]', "two to four answers, but this one has 5.", ', "E"', ""),
+        ('ask = "Why?"\nanswers = []', "two to four answers, but this one has 0.", "[]", '["So", "No"]'),
+        ('lesson = "fork"', "there is no lesson “fork”. Did you mean “forks”?", "fork", "forks"),
+        ('lesson = "zzz"', "To see all lessons, run “chainroom lesson list”.", "zzz", "forks"),
+    ],
+)
+async def test_following_the_advice_mends_a_plan(ask, part: str, advice: str, wrong: str, right: str) -> None:
+    teacher = ask("teacher")
+    text = f'title = "Mine"\n[[part]]\n{part}\n'
+    refused = await teacher.put("/class/plan", json={"name": "mine.toml", "text": text})
+    assert refused.json()["detail"].endswith(advice)
+    mended = await teacher.put("/class/plan", json={"name": "mine.toml", "text": text.replace(wrong, right)})
+    assert mended.status_code == 200
 
 
 async def test_reports_all_mistakes_of_a_plan_at_once(ask) -> None:
