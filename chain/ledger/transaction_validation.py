@@ -16,7 +16,7 @@ from chain.ledger.multisig import Policy
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.ledger.state import AccountState
 from chain.ledger.transaction import SignedTransaction, Transaction, check_form
-from chain.units import Address, format_time
+from chain.units import COIN_SYMBOL, Address, format_time
 from chain.wallet.address import ADDRESS_BYTES
 
 
@@ -120,12 +120,27 @@ def check_gas_left(transaction: Transaction, gas_used: int, gas_limit: int) -> N
         )
 
 
-def check_balance(transaction: Transaction, balance: int, parameters: LedgerParameters = NINE_DECIMALS) -> None:
-    """Check that the balance covers amount and maximum fee. Raises InvalidTransaction, rule ledger/balance."""
+def check_balance(
+    transaction: Transaction, balance: int, parameters: LedgerParameters = NINE_DECIMALS, *, is_own: bool = False
+) -> None:
+    """Check that the balance covers amount and maximum fee. Raises InvalidTransaction, rule ledger/balance.
+
+    With ``is_own``, the refusal addresses its reader as the account's owner.
+    """
     cost = transaction.compute_max_cost()
     if cost > balance:
         amount = transaction.action.amount
         has, needs, sends, pays = map(parameters.format, (balance, cost, amount, cost - amount))
-        raise InvalidTransaction(
-            "ledger/balance", f"the account has {has}, needs {needs}: {sends} to send and at most {pays} of fees"
-        )
+        recorded = f"the account has {has}, needs {needs}: {sends} to send and at most {pays} of fees"
+        sentence = _describe_shortfall(cost, balance, parameters, is_own=is_own)
+        raise InvalidTransaction("ledger/balance", recorded, sentence=sentence)
+
+
+def _describe_shortfall(cost: int, balance: int, parameters: LedgerParameters, *, is_own: bool) -> str:
+    """Return the cost, rounded up, and the balance, rounded down. They are exact if they are nearly the same."""
+    step = parameters.coin // 10**6 if cost - balance >= parameters.coin // 1000 else 1
+    needed = f"{parameters.format(-(-cost // step) * step)} {COIN_SYMBOL}"
+    held = f"only {parameters.format(balance // step * step)} {COIN_SYMBOL}" if balance > 0 else "no coins"
+    if is_own:
+        return f"you need {needed} including fees, but have {held}"
+    return f"the account needs {needed} including fees, but has {held}"

@@ -3,14 +3,10 @@
 from itertools import islice
 from typing import NamedTuple
 
-from app.base.formatting import format_coins, round_up
-from app.run.blocks.heads import get_node_tip
 from app.run.cache import per_world
 from app.run.reasons import NodeRefusal
-from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction, decode_transaction
 from chain.simulation.commands import SubmitTransaction
-from chain.simulation.history import Record
 from chain.simulation.world import World
 from chain.units import Hash, NodeId, TimeUs
 
@@ -26,24 +22,6 @@ class RefusedTransaction(NamedTuple):
     @property
     def id(self) -> Hash:
         return self.signed.id
-
-
-def describe_shortfall(cost: int, balance: int, ledger: LedgerParameters) -> str:
-    """Return why a balance is too low. The engine's words for it are part of a run's digest, so they can't change."""
-    decimals = 4 if cost - balance >= ledger.coin // 1000 else None
-    has = format_coins(balance, ledger, decimals)
-    needs = format_coins(round_up(cost, ledger) if decimals else cost, ledger)
-    return f"the account has {has}, but this costs up to {needs} with its fee"
-
-
-def _reword(world: World, signed: SignedTransaction, result: Record) -> str:
-    if result.rule != "ledger/balance":
-        return result.reason
-    head = get_node_tip(world, NodeId(result.node), result.time_us)
-    balance = world.ledger.state(head.hash).get_account(signed.sender).balance
-    cost = signed.transaction.compute_max_cost()
-    is_short = balance < cost  # unless a block of the same microsecond has brought the coins
-    return describe_shortfall(cost, balance, world.setup.ledger) if is_short else result.reason
 
 
 class _RefusedLog:
@@ -62,7 +40,7 @@ class _RefusedLog:
                 result = history.records[index + 1]
                 if result.kind == "refused-transaction":
                     signed = decode_transaction(command.transaction)
-                    refusal = NodeRefusal(result.rule, _reword(world, signed, result))
+                    refusal = NodeRefusal(result.rule, result.reason)
                     self.transactions.append(RefusedTransaction(signed, NodeId(result.node), result.time_us, refusal))
             self._commands += 1
 

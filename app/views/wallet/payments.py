@@ -16,13 +16,12 @@ from app.base.formatting import format_coins, parse_moment
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import WalletLocked
 from app.base.text import clean
-from app.run.advice import describe_barred, get_advice
+from app.run.advice import describe_barred, explain_mistake, get_advice
 from app.run.blocks.heads import get_node_head
 from app.run.blocks.movements import read_token_movement
 from app.run.payments.fee_estimates import FeeChoice, compute_fees, compute_signature_gas
 from app.run.payments.outlook import Outlook, compute_outlook
 from app.run.payments.payment import FAUCET_AMOUNT
-from app.run.payments.refusals import describe_shortfall
 from app.run.payments.signing import SPARE_PERCENT, open_state, sign, sign_action
 from app.run.payments.tokens import Token
 from app.run.payments.transaction_view import TransactionViews
@@ -35,11 +34,10 @@ from chain.contracts.abi import Abi
 from chain.contracts.evm.gas import MAX_TRANSACTION_GAS
 from chain.contracts.evm.message import Message, Result
 from chain.contracts.gas_estimate import estimate_gas
-from chain.errors import ChainroomError, InvalidInput, InvalidTransaction, describe_error
+from chain.errors import ChainroomError, InvalidInput, InvalidTransaction
 from chain.ledger.actions import Action, Batch, Call, Transfer
 from chain.ledger.fees import compute_intrinsic_gas, compute_replacement_fee
 from chain.ledger.multisig import get_address
-from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction, Transaction, check_form, encode_transaction
 from chain.ledger.transaction_validation import check_balance, check_fee_cap, check_nonce_unused, check_unlocked
 from chain.simulation.commands import RequestCoins, SubmitTransaction
@@ -318,7 +316,8 @@ class Payments:
             world.access.check_sender(sender, head.height + 1)
             check_nonce_unused(transaction, account)
             check_fee_cap(transaction, world.ledger.next_base_fee(head.hash))
-            _check_balance(transaction, account.balance - committed, world.ledger.parameters)
+            is_own = isinstance(transaction.authority, bytes)  # an account with a policy may be shared
+            check_balance(transaction, account.balance - committed, world.ledger.parameters, is_own=is_own)
             check_unlocked(transaction, at_us)
         except InvalidTransaction as error:
             return error
@@ -341,7 +340,13 @@ class Payments:
         it. The run records that refusal.
         """
         sent = TransactionViews(self.world, self.session.cursor_us, self.node).get_sent(signed.sender)
-        self.session.submit(SubmitTransaction(self.node, encode_transaction(signed)))
+        try:
+            self.session.submit(SubmitTransaction(self.node, encode_transaction(signed)))
+        except InvalidTransaction as error:
+            problem = self.find_problem(signed.transaction, signed.sender)  # its words address the owner
+            if problem is not None and problem.rule == error.rule:
+                raise problem from None
+            raise
         for earlier in (*sent.pending, *(queued.signed for queued in sent.queued)):
             if earlier.transaction.nonce == signed.transaction.nonce:
                 self.wallets.labels.pass_on(earlier.id, signed.id)
@@ -446,7 +451,7 @@ class Payments:
         except ChainroomError as error:
             amount = entry.describe_amount(self.world.setup.ledger)
             raise NotSent(
-                f"The scheduled payment of {amount} failed and was removed: {describe_error(error)}"
+                f"The scheduled payment of {amount} failed and was removed: {explain_mistake(error)}"
             ) from error
         return entry
 
@@ -469,14 +474,6 @@ def _is_cancellation(transaction: Transaction) -> bool:
     return (
         isinstance(action, Transfer) and action.amount == 1 and action.recipient == get_address(transaction.authority)
     )
-
-
-def _check_balance(transaction: Transaction, balance: int, ledger: LedgerParameters) -> None:
-    try:
-        check_balance(transaction, balance, ledger)
-    except InvalidTransaction as error:
-        message = describe_shortfall(transaction.compute_max_cost(), balance, ledger)
-        raise InvalidTransaction(error.rule, message) from None
 
 
 def build_action(payments: Sequence[Transfer]) -> Transfer | Batch:

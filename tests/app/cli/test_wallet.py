@@ -285,7 +285,10 @@ def test_refused_payment_names_rule_and_numbers_and_changes_nothing(
     send = ("wallet", "send")
     to = "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l"
     options = ("--run", run, "--password-stdin")
-    check_failure(chainroom(*send, to, "5000", *options, stdin=PASSWORD), "of fees (rule: ledger/balance).")
+    overspent = chainroom(*send, to, "5000", *options, stdin=PASSWORD)
+    check_failure(overspent, "You need 5 000.0")
+    check_failure(overspent, " CR including fees, but have only ")
+    check_failure(overspent, " CR (rule: ledger/balance).")
     check_failure(chainroom(*send, to, "5", *options, stdin=OTHER), "That is not the password for this wallet")
     check_failure(chainroom(*send, to[:-1] + "q", "5", *options, stdin=PASSWORD), "address has a typo")
     check_failure(chainroom(*send, to, "five", *options, stdin=PASSWORD), "amount")

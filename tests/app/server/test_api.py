@@ -174,6 +174,7 @@ async def test_coins_from_the_faucet_can_be_spent(host: SessionHost, ask: Ask) -
     assert (given.status_code, given.json()["recipient"], given.json()["amount"]) == (201, address, str(5 * COIN))
     early = await participant.post("/transactions", json={"node": 3, "raw": sign(host, 0)})
     assert (early.status_code, early.json()["rule"]) == (409, "ledger/balance")
+    assert early.json()["detail"].endswith(" CR including fees, but has no coins")
     while (
         not host.world.ledger.state(host.world.get_canonical(host.now_us).hash)
         .get_account(compute_address(get_public_key(KEY)))

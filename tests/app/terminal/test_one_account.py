@@ -91,7 +91,7 @@ class Account(NamedTuple):
 CASES = {
     pay: Account("final", ""),
     fail: Account("failed", "It failed (reverted), so only the fee was paid."),
-    overspend: Account("refused", "The account has 100"),
+    overspend: Account("refused", "The account needs"),
     replace: Account("replaced", "has the same nonce, 0, and is in block #"),
     skip_a_nonce: Account("queued", "It has nonce 1 and is waiting for nonce 0, which the node has not received."),
     spend_twice: Account("queued", "but the sender has only 29.9"),

@@ -8,7 +8,7 @@ from chain.ledger.execution import BlockContext, apply_transaction
 from chain.ledger.parameters import LedgerParameters
 from chain.ledger.state import AccountState, State
 from chain.ledger.transaction import SignedTransaction
-from chain.ledger.transaction_validation import check_validity
+from chain.ledger.transaction_validation import check_balance, check_validity
 from chain.units import COIN
 
 PARAMETERS = LedgerParameters(gas_limit=100_000)
@@ -60,7 +60,7 @@ def test_rejects_invalid_transactions_with_the_broken_rule(people, rule, changes
     signed = anna.pay(**({"recipient": ben.address, "nonce": 9} | changes))
     with pytest.raises(InvalidTransaction) as refused:
         apply_transaction(state, signed, context)
-    assert (refused.value.rule, refused.value.message) == (rule, message)
+    assert (refused.value.rule, refused.value.recorded) == (rule, message)
     assert str(refused.value) == f"{message}; rule: {rule}"
     assert state.root == root
 
@@ -83,3 +83,19 @@ def test_the_balance_must_cover_the_maximum_fee_exactly(people):
     apply_transaction(State().put_accounts({anna.address: AccountState(0, needed)}), signed, context)
     with pytest.raises(InvalidTransaction, match="ledger/balance"):
         apply_transaction(State().put_accounts({anna.address: AccountState(0, needed - 1)}), signed, context)
+
+
+@pytest.mark.parametrize(
+    ("lacking", "is_own", "message"),
+    [
+        (400 * COIN, True, "you need 500.06 CR including fees, but have only 100.06 CR"),
+        (400 * COIN + 1, False, "the account needs 500.06 CR including fees, but has only 100.059999 CR"),
+        (1, False, "the account needs 500.06 CR including fees, but has only 500.059999999 CR"),
+    ],
+)
+def test_a_shortfall_is_worded_for_the_owner_or_for_others(people, lacking, is_own, message):
+    anna, ben, _, _ = people
+    transaction = anna.pay(recipient=ben.address, amount=500 * COIN).transaction
+    with pytest.raises(InvalidTransaction) as refused:
+        check_balance(transaction, transaction.compute_max_cost() - lacking, is_own=is_own)
+    assert refused.value.message == message

@@ -109,7 +109,7 @@ def test_queues_a_transaction_that_the_balance_does_not_cover(ledger):
     view = compute(ledger, first, second, third)
     assert view.pending == (first, second)
     assert reasons(view.queued) == [(third, "ledger/balance")]
-    assert "has 19.916, needs 40.042" in view.queued[0].message
+    assert "needs 40.042 CR including fees, but has only 19.916 CR" in view.queued[0].message
     assert "earlier ones may take 80.084" in view.queued[0].message
 
 

@@ -5,10 +5,13 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
+from chain.ledger.actions import Transfer
+from chain.ledger.transaction import encode_transaction
 from chain.scenario import build, convert_scenario
 from chain.simulation import commands as c
+from chain.simulation.signer import Signer
 from chain.simulation.simulation import Simulation
-from chain.units import SECOND, TimeUs
+from chain.units import COIN, SECOND, TimeUs
 
 REFUSED = {
     "place": c.Stop(where="middle"),
@@ -39,3 +42,14 @@ def test_a_refused_command_keeps_its_digest(name: str) -> None:
     simulation = run_with(REFUSED[name])
     assert any(record.kind == "refused-command" for record in simulation.history.records)
     assert simulation.compute_digest()[:16] == DIGESTS[name]
+
+
+def test_an_overspending_payment_is_displayed_in_other_words_than_it_is_recorded() -> None:
+    simulation = build(convert_scenario({"name": "refused"}, 8), rules_version=8)
+    payer = Signer(bytes([7] * 32))
+    payment = payer.sign(simulation.world.ledger.parameters.chain_id, 0, Transfer(payer.address, COIN), 1000, 60)
+    simulation.submit(c.SubmitTransaction(2, encode_transaction(payment)))
+    refusal = simulation.copy().history.records[-1]
+    assert refusal.detail.startswith("ledger/balance: the account has 0, needs 1.0")
+    assert refusal.reason.startswith("the account needs 1.0")
+    assert simulation.compute_digest()[:16] == "ebbba5a30cabac1e"  # as in 0.10.0

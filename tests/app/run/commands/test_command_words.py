@@ -128,7 +128,8 @@ def test_a_payment_is_paid_only_once_a_block_has_it():
     act(session, "pay 5 to Ana")
     act(session, "mine-block node=0")
     assert wait(session, 1) == "You paid Ana 5 CR. It is in block 1."
-    assert act(session, "pay 99999 to Ana").startswith("Your payment of 99 999 CR to Ana was refused. The account has")
+    refusal = act(session, "pay 99999 to Ana")
+    assert refusal.startswith("Your payment of 99 999 CR to Ana was refused. The account needs")
 
 
 def test_nobody_is_named_for_the_events_of_a_scenario_or_the_end_of_a_fault():

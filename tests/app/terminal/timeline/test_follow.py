@@ -64,7 +64,7 @@ async def test_shows_a_refusal_and_a_replacement(home: Path) -> None:
     async with play_with_coins(home) as player:
         await player.pay("Omar", "9000")
         await player.press("enter")
-        await player.see("Refused by n00", "The account has 100")
+        await player.see("Refused by n00", "The account needs")
         await player.press("escape")
         await player.advance(1)
         await player.pay("Omar", "5")

@@ -233,7 +233,7 @@ def test_scheduled_payments_are_sent_when_they_are_due(maya: Payments) -> None:
     assert sent is not None
     assert sent.height == 2
     run(session, 10)
-    with pytest.raises(NotSent, match=r"9 000 CR failed.*ledger/balance"):
+    with pytest.raises(NotSent, match=r"9 000 CR failed.*you need 9 000.* but have only"):
         maya.send_due()
     assert maya.get_scheduled() == ()
     assert maya.get_next_due_us() is None

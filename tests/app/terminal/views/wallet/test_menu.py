@@ -400,7 +400,7 @@ async def test_several_people_are_paid_at_once(home: Path, size: tuple[int, int]
         await player.see("line 2")
         await write(player, "Bakery, 20, rolls\nBakery, 30, bread\nBakery, 1200, flour")
         await player.expect(ReviewDialog)
-        await player.see("✖ n00 would refuse this: the account has 100", "What to do")
+        await player.see("✖ n00 would refuse this: you need", "only 100 CR", "What to do")
         await player.press("escape")
         await player.expect(TextDialog)
         await player.see("1200, flour")
