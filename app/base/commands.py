@@ -326,7 +326,7 @@ def list_directions(spec: CommandSpec) -> list[CommandSpec]:
         id=f"{spec.id}-back",
         key=spec.back_key,
         title=spec.back_title or spec.title.replace("Next", "Previous"),
-        help=f"The opposite of “{spec.title}”.",
+        help=f"Like “{spec.title}”, but backwards.",
         action=spec.action.replace("1)", "-1)"),
         back_key="",
     )

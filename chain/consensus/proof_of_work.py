@@ -55,7 +55,7 @@ class ProofOfWorkParameters(Timed, frozen=True, forbid_unknown_fields=True):
     mining: Literal["automatic", "manual"] = "automatic"
     """Whether miners find blocks by themselves, or only on command (``mine-block``)."""
     retarget_window: Annotated[int, Meta(ge=0, le=1_000_000)] = 0
-    """Number of blocks after which the difficulty adjusts, at least 3; 0 never adjusts it. Bitcoin: 2016."""
+    """Blocks between difficulty adjustments (at least 3). Use 0 to disable them. Bitcoin: 2016."""
     confirmations: Annotated[int, Meta(ge=0, le=10_000)] = 6
     """Confirmations after which a block is called final by depth (Nakamoto, section 11)."""
     grind_hashes: Annotated[int, Meta(ge=0, le=MAX_GRIND_HASHES)] = 4096

@@ -112,4 +112,4 @@ def preview_fault(world: World, fault: Fault) -> str:
     outcome = describe_sides(world, sides, is_preview=True)
     if len(sides) == 1 and not isinstance(fault, Stop):
         return f"All nodes can still reach each other. {outcome}"
-    return f"Then: {outcome}"
+    return f"Result: {outcome}"

@@ -10,7 +10,7 @@ from typing import Final
 from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program, find_page
 
-ASKED: Final = "Asked the terminal to copy"
+PROBABLY_COPIED: Final = "Your clipboard should now contain"
 BY_HAND: Final = "Hold shift (fn or option on a Mac) and select the text with the mouse, or write it to a file."
 AGAIN_S: Final = 60.0
 """Time to try pasting, and to come back."""
@@ -26,7 +26,7 @@ def copy_text(app: Program, text: str, what: str) -> None:
     app.copied_s = read_time_s()
     shown = text if len(text) <= 24 else f"{text[:12]}…{text[-8:]}"
     named = what if "\n" in text else f"{what}: {shown}"
-    app.show_notice(f"{ASKED} {named}. If pasting doesn't work, copy again to see the full text.")
+    app.show_notice(f"{PROBABLY_COPIED} {named}. If pasting doesn't work, copy again to see the full text.")
 
 
 def show_text(app: Program, text: str) -> None:

@@ -15,7 +15,7 @@ from app.base.models import Choice
 from app.base.search import Terms, search
 from app.base.storage.import_export import propose_path, write_text
 from app.base.text import clean, fit
-from app.terminal.shell.clipboard import ASKED
+from app.terminal.shell.clipboard import PROBABLY_COPIED
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
 from app.terminal.widgets.description import Description
 from app.terminal.widgets.filtering_list import NOTHING_FOUND
@@ -279,7 +279,9 @@ class TextDialog(Dialog):
 
     def _copy(self, text: Secret[str]) -> None:
         self.app.copy_to_clipboard(text.reveal())
-        self.form.show_message(f"{ASKED} it. If pasting doesn't work, write the text to a file.", is_good=True)
+        self.form.show_message(
+            f"{PROBABLY_COPIED} it. If pasting doesn't work, write the text to a file.", is_good=True
+        )
 
     def _write(self, file_name: str, text: Secret[str]) -> None:
         self.app.push_screen(build_save_dialog(file_name, text.reveal()))

@@ -14,7 +14,7 @@ from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
 from app.run.session import Session
 from app.run.sharing import write_line
-from app.terminal.shell.clipboard import ASKED, show_text
+from app.terminal.shell.clipboard import PROBABLY_COPIED, show_text
 from app.terminal.shell.dialogs import WRITE_KEY, ChoiceDialog, TextDialog
 from app.terminal.shell.forms import Dialog, Form, FormButton
 from app.terminal.shell.keys_in_force import describe_way
@@ -142,10 +142,11 @@ def _describe_copy(app: WalletProgram) -> str:
     session = app.run_shown
     if get_site():
         effect = "plays this story" if _is_story(session) else "opens this moment"
-        text = f"{ASKED} the link. Paste it into a message. It {effect} in any browser."
+        text = f"{PROBABLY_COPIED} the link. Paste it into a message. It {effect} in any browser."
     else:
         effect = "plays this story" if _is_story(session) else "recreates the run up to this moment"
-        text = f"{ASKED} the line. It {effect}. To open it in chainroom, press {name_key('run.open')} and paste it."
+        advice = f"To open it in chainroom, press {name_key('run.open')} and paste it."
+        text = f"{PROBABLY_COPIED} the line. It {effect}. {advice}"
     return f"{text} {WITHOUT_CAPTIONS}" if has_written_captions(session) else text
 
 

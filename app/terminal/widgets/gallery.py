@@ -36,7 +36,7 @@ class Exhibit(NamedTuple):
 
 
 class Gallery(LinesWidget, CanvasWidget, can_focus=True):
-    """Shows all cards. Low ones leave out their diagram."""
+    """Shows all cards. Their diagrams are hidden when the window is too short."""
 
     BINDINGS = [
         bind("left", "move(-1)", "gallery.left", "Choose the previous card"),

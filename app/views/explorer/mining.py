@@ -202,13 +202,13 @@ class Race:
         else:
             lead = "No block will be found until a miner is running again."
         real = self.next.real_work
-        simulated = f"a simulated block takes {format_hashes(self.next.work)}"
+        simulated = f"A simulated block takes about {format_hashes(self.next.work)} of work"
         if real == 1:
-            return f"{lead} Scaled: {simulated}, but this run skips the work and accepts any hash."
+            return f"{lead} {simulated}, but this run skips the work and accepts any hash."
         if real >= self.next.work:
             return f"{lead} The hashes are real, and one in {format_count(real)} meets the target."
         easier = f"These hashes are real, but use an easier target: 1 in {format_count(real)} meets it."
-        return f"{lead} Scaled: {simulated}. {easier}"
+        return f"{lead} {simulated}. {easier}"
 
 
 _REASONS: Final[dict[Status, str]] = {

@@ -63,7 +63,7 @@ HINT: Final = "enter: select · c: compare"
 
 
 class LabView(Panels, View):
-    """The protocols to compare on the left, the results on the right."""
+    """Choose protocols on the left. Results appear on the right."""
 
     BINDINGS = [
         *get_bindings("lab"),

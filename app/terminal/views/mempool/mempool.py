@@ -49,7 +49,7 @@ FRAMES_PER_LIST: Final = 6
 
 
 class MempoolView(Panels, View):
-    """The chain as a node has it, above the bids for its next block."""
+    """Shows one node's chain and the transactions competing for its next block."""
 
     app: WalletProgram
 

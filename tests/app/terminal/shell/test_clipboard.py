@@ -11,10 +11,10 @@ async def test_copying_again_shows_the_text_in_full(start_still: Any) -> None:
         app.open_entity(Entity("address", app.world.faucet.address))
         await pilot.pause()
         await pilot.press("y")
-        assert app.notices[-1].startswith("Asked the terminal to copy")
+        assert app.notices[-1].startswith("Your clipboard should now contain")
         await pilot.press("y")
         assert isinstance(app.screen, TextDialog)
         assert app.screen.area.text == app.clipboard != ""
         assert "w write to a file" in app.get_text()
         await pilot.press("y")
-        assert "Asked the terminal to copy it" in app.get_text()
+        assert "Your clipboard should now contain it" in app.get_text()

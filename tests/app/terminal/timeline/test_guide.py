@@ -105,7 +105,7 @@ async def test_the_twelve_words_are_offered_at_the_end(home, monkeypatch):
     async with play(home, SIZE, VIEWS) as player:
         account = player.app.wallets.take_account()
         await player.press("enter")
-        await player.see("Asked the terminal to copy the line")
+        await player.see("Your clipboard should now contain the line")
         await player.press("enter")
         await player.see("Keep your key?")
         await keep_account(player)

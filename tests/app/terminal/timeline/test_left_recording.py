@@ -107,7 +107,7 @@ async def test_a_branch_without_any_work_is_kept(saves, tmp_path):
 async def test_sharing_a_line_says_that_captions_need_the_file(tmp_path, scenario, has_captions):
     async with play(tmp_path, (80, 24), VIEWS, scenario=scenario) as player:
         await player.press(*in_menu("Copy this moment"))
-        await player.see("Asked the terminal")
+        await player.see("Your clipboard should")
         assert ("speaker" in player.text) == has_captions
 
 
