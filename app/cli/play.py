@@ -30,7 +30,7 @@ def watch() -> None:
 
     Start it on the projector's terminal. The other program then shows your notes and what comes next.
 
-    It follows the clock and the seven main screens. Other pages, such as Consensus, appear only with a caption.
+    It follows the clock, the seven main screens and your account. The other program says when it can't follow.
     """
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise click.ClickException("This command needs a terminal.")

@@ -36,6 +36,8 @@ FORMATS = {
     ".csv": "app.terminal.recording:build_table",
 }
 """The function that makes a file, by its suffix."""
+_SCREENS = (".png", ".svg", ".cast")
+"""The formats that show the terminal, whose header names the save."""
 
 
 @cli.group("saves")
@@ -142,7 +144,7 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
         from pkgutil import resolve_name
 
         from app.base.storage.save_names import LAST
-        from app.cli.sources import read_save
+        from app.cli.sources import link_source, read_save
         from app.run.csv_export import write_csv
         from app.run.destroying import Request, write_file
         from app.run.sharing import is_line
@@ -150,10 +152,11 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
         from app.terminal.widgets.screenshot import build_png
 
         document = read_save(name)
+        origin = [link_source(open_saves(), name, document)] if suffix in _SCREENS else []
         if not (name == LAST or is_line(name) or is_lesson(document)):
             title = Path(name).stem.replace("-", " ")  # several recordings share a scenario
             document["scenario"]["title"] = title[:1].upper() + title[1:]
-        text = resolve_name(FORMATS[suffix])(document)
+        text = resolve_name(FORMATS[suffix])(document, *origin)
         if suffix == ".csv":
             write_csv(target, text, overwrite=force)
         else:

@@ -19,12 +19,13 @@ class Origin(NamedTuple):
     """The name of the class that is in it now, or empty."""
 
 
-def name_run(session: Session) -> str:
-    """Return the name of an open run."""
+def name_run(session: Session, tag: RunTag | None = None) -> str:
+    """Return the name of an open run. For the copy of another program's run, ``tag`` is that of the original."""
+    tag = tag or session.tag
     scenario = session.simulation.scenario
     lesson = (scenario.title or scenario.name) if session.is_lesson else ""
     origin = Origin(scenario.name, session.simulation.world.consensus.name, lesson, session.class_name)
-    return add_number(choose_name(session.tag, origin), session.tag.number)
+    return add_number(choose_name(tag, origin), tag.number)
 
 
 def choose_name(tag: RunTag, origin: Origin) -> str:

@@ -76,6 +76,10 @@ class Session(Playback):
     """Whether the run belongs to another program, whose commands and clock it follows."""
     copied_protocols: Sequence[str] = ()
     """What ``list_protocols`` returns in that program, if its run has bookmarks from another protocol."""
+    inherited_protocols: dict[tuple[int, str], str] = field(default_factory=dict)
+    """The protocol of each bookmark that the parent had when this future began, by the bookmark's time and name."""
+    has_own_account: bool = False
+    """Whether the user has turned to an account of their own. Until then, a recording's future shows the story's."""
     own_from: int = -1
     """Position in the log of the first command that the user gave. By default, those so far are somebody else's."""
 
@@ -83,6 +87,9 @@ class Session(Playback):
         super().__post_init__()
         self.tag.is_visit |= self.replay is not None or bool(self.simulation.scenario.kind)
         self.known_parts = self.list_parts()
+        if self.parent is not None:
+            inherited = zip(self.parent.bookmarks, self.parent.list_protocols(), strict=True)
+            self.inherited_protocols = {(bookmark.time_us, bookmark.name): name for bookmark, name in inherited}
         if self.own_from < 0:
             self.own_from = len(self.simulation.log)
 
@@ -98,11 +105,7 @@ class Session(Playback):
         own = self.simulation.world.consensus.name
         if len(self.copied_protocols) == len(self.bookmarks):
             return self.copied_protocols
-        inherited = self.parent.list_protocols() if self.parent is not None else ()
-        if self.parent is None or set(inherited) <= {own}:
-            return [own] * len(self.bookmarks)
-        earlier = list(self.parent.bookmarks)
-        return [inherited[earlier.index(bookmark)] if bookmark in earlier else own for bookmark in self.bookmarks]
+        return [self.inherited_protocols.get((bookmark.time_us, bookmark.name), own) for bookmark in self.bookmarks]
 
     @property
     def has_applications(self) -> bool:
@@ -189,6 +192,7 @@ class Session(Playback):
                 self._work(partial(self.simulation.submit, command), SLICE_S)
         self.check_commands(earlier)
         self.bookmarks.slide = None
+        self.has_own_account |= isinstance(command, SubmitTransaction | RequestCoins | SetPayee)
         if self._job is not None:  # the latest record may be an earlier command's
             return b""
         record = self.simulation.history.records[-1]
@@ -233,8 +237,7 @@ class Session(Playback):
         """
         self.settle()
         at_us = self.cursor_us if at_us is None else at_us
-        other = Session(run or self.build_branch(at_us), self.speed, self.is_playing, clock=self.clock)
-        other.parent = self
+        other = Session(run or self.build_branch(at_us), self.speed, self.is_playing, clock=self.clock, parent=self)
         other.tag = self.tag.derive(branched_us=at_us)
         other.own_from = min(self.own_from, sum(entry.time_us <= at_us for entry in self.simulation.log))
         other.bookmarks = Bookmarks(self.bookmarks.list_until(at_us))

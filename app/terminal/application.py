@@ -31,6 +31,7 @@ from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
+from app.terminal.widgets.phase import Phase
 from app.terminal.widgets.prose import PROSE_CELLS
 from app.terminal.widgets.workers import start_worker
 
@@ -52,6 +53,8 @@ PROJECTOR: Final = "projector"
 """The theme of presenter mode."""
 NOTE_EVERY_S: Final = 2.0
 """Interval between journal lines, which is the most that a crash can lose."""
+PROJECT_EVERY_S: Final = 0.25
+"""Interval between looks whether a second screen has something new to show."""
 REST_AFTER_S: Final = 0.3
 """Delay after the first view before the others are mounted. Keys wait for them."""
 PREPARE_AFTER_S: Final = 1.5
@@ -100,6 +103,8 @@ class ChainroomApp(NavigableProgram):
         """Whether the first run opens as a slide show."""
         self.tour: TourGuide | None = None
         """None unless the tour has been on since the program started."""
+        self._is_projected = False
+        """Whether ``chainroom watch`` is attached."""
         self.input_queue.intercept = self._intercept
 
     @cached_property
@@ -199,10 +204,26 @@ class ChainroomApp(NavigableProgram):
         calm_collector(self)
         self.clock.start()
         self.set_interval(NOTE_EVERY_S, lambda: start_worker(self, self.write_journal))
+        self.set_interval(PROJECT_EVERY_S, self._project)
 
     async def write_journal(self) -> None:
-        """Append the run's latest changes to its journal."""
+        """Append the run's latest changes to its journal, and look whether a second screen reads them."""
+        self._is_projected = self.autosave.has_spectators()
         await self.delivery.write(self.autosave.write_changes)
+
+    def _project(self) -> None:
+        """Pass another page or account on to the second screen at once."""
+        if self.life_cycle.phase is not Phase.READY:
+            return
+        projection = None
+        if self._is_projected:
+            from app.terminal.timeline.projector import build_projection
+
+            projection = build_projection(self)
+        if projection != self.autosave.projection:
+            self.autosave.projection = projection
+            start_worker(self, self.write_journal)
+            self.show()
 
     def _prepare_pages(self, step: int = 0) -> None:
         """Prepare the pages that are slow to open, one step in each pause of the user."""
@@ -325,6 +346,12 @@ class ChainroomApp(NavigableProgram):
             is_taught=lesson is not None,
             name_way=partial(describe_way, self),
         )
+        if self.is_for_audience:  # the aside is a note, or says what to press
+            bars = bars._replace(caption=bars.caption._replace(aside=""))
+        elif self._is_projected:
+            from app.terminal.timeline.projector import describe_projector
+
+            bars = bars._replace(projector=describe_projector(self))
         screen.show_invitation(None if self.tour is None else self.tour.build_invitation())
         screen.show_bars(bars, lesson, reminder)
 
@@ -433,6 +460,10 @@ class ChainroomApp(NavigableProgram):
 
     def _intercept(self, key: str) -> bool:
         """Offer a key to the tour, a slide show and a lesson before the screen. Return whether it is used up."""
+        if self.session is not None and self.session.bookmarks:
+            from app.terminal.timeline.arrival import note_arrival
+
+            note_arrival(self)
         if key == "escape" and self.session is not None and self.switcher.can_stop_computing():
             self.switcher.stop_computing()
             return True

@@ -5,6 +5,7 @@ the same speed, never past the end of the journal. If the other one is paused, i
 """
 
 import os
+import time
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -12,11 +13,17 @@ from typing import Any
 import msgspec
 
 from app.base.commands import name_key
+from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import DamagedFile, MissingFile
+from app.run.names import name_run
 from app.run.saves.journal import find_journal
+from app.run.saves.spectators import Seat
 from app.run.saves.starting import Source
 from app.run.session import Session
+from app.run.tag import TAG, RunTag
 from app.terminal.application import ChainroomApp
+from app.terminal.timeline.locations import PAGES, find_selection
+from app.timeline.projection import Projection
 from app.timeline.slides import go_to_slide, play_to_slide
 from chain.replay import FORMAT, Bookmark
 from chain.scenario import build, convert_scenario
@@ -32,11 +39,11 @@ class Audience(ChainroomApp):
     """A read-only view of another program's run."""
 
     is_following = True
-    is_for_projector = True
+    is_for_audience = True
 
     def __init__(self, directory: Path, ascii_glyphs: bool = False) -> None:
         super().__init__("", ascii_glyphs=ascii_glyphs)
-        self.starts_presenting = self.is_for_projector
+        self.starts_presenting = self.is_for_audience
         self._directory = directory
         self._path = directory
         self._offset = 0
@@ -45,6 +52,21 @@ class Audience(ChainroomApp):
         self._lesson: Any = None  # the position on the lesson's own screen
         self._standstill: dict[str, Any] | None = None
         """The latest line, if the other program's run stands still there and this one has yet to arrive."""
+        self._seat = Seat()
+        self._projection: Projection | None = None
+        """None until the other program has noticed this one. One without a screen never does."""
+        self._projected_s = 0.0
+        """When it last changed, as Unix time."""
+
+    @property
+    def authors_account(self) -> WalletAccount | None:
+        """The account on the presenter's Wallet."""
+        return super().authors_account if self._projection is None else self._projection.account
+
+    @property
+    def account(self) -> WalletAccount | None:
+        """The wallet's own account, unless the presenter's takes its place."""
+        return super().account if self._projection is None else None
 
     def _build_session(self) -> Session:
         """Build the run from the journal. Raises MissingFile."""
@@ -99,12 +121,26 @@ class Audience(ChainroomApp):
             session.go_live()
         if session.due_us - session.now_us > (LATE_S * session.speed * SECOND if is_live else 0):
             session.catch_up_us = session.due_us
-        self._page = view["page"] if self.is_for_projector else ""
-        self._lesson = view.get("lesson") if self.is_for_projector else None
+        if self.is_for_audience:
+            self._follow_presenter(session, view)
+
+    def _follow_presenter(self, session: Session, view: dict[str, Any]) -> None:
+        """Take what a line says about the presenter's screen."""
+        self._page = view["page"]
+        self._lesson = view.get("lesson")
+        with suppress(msgspec.DecodeError):  # the other program may be of another release
+            session.tag.label = name_run(session, msgspec.json.decode(view.get(TAG, ""), type=RunTag))
+            projection = msgspec.convert(view.get("projection"), Projection | None)
+            if projection != self._projection:
+                self._projection = projection
+                self._projected_s = time.time()
 
     def follow_captions(self, *, is_asked: bool = False) -> None:
         """Put the cursor in place first. Catching up leaves it at the end, which the audience must not see yet."""
-        self._arrive(self.run_shown)
+        session = self.run_shown
+        self._arrive(session)
+        if self._standstill is not None and (cursor_us := self._standstill["view"]["cursor_us"]) is not None:
+            session.cursor_us = min(session.cursor_us, cursor_us)
         super().follow_captions(is_asked=is_asked)
 
     def _arrive(self, session: Session) -> None:
@@ -121,7 +157,7 @@ class Audience(ChainroomApp):
         else:
             session.due_us = session.now_us  # a cursor that plays up to the end waits there
             session.seek(view["cursor_us"])
-        if self.is_for_projector and view.get("slide") in range(len(session.bookmarks)):
+        if self.is_for_audience and view.get("slide") in range(len(session.bookmarks)):
             step = play_to_slide if view["is_playing"] else go_to_slide
             step(session, session.bookmarks[view["slide"]])
 
@@ -131,15 +167,23 @@ class Audience(ChainroomApp):
         self.autosave.is_on = False
         self.set_interval(POLL_INTERVAL_S, self._poll)
 
+    async def on_unmount(self) -> None:
+        """Let the other program know that this one has gone."""
+        self._seat.leave()
+
     def _poll(self) -> None:
+        if self.is_for_audience:
+            self._seat.take(self._path)
         session = self.session
         if session is None or session.catch_up_us is not None:
             return
         try:
             if self._has_ended():
                 self.session = session = self._build_session()
-                if self.is_for_projector:
+                if self.is_for_audience:
+                    self.action_go(self._page or "network")  # open pages show the former run
                     self.home.begin()
+                    self.follow_captions(is_asked=True)
             for line in self._read_lines():
                 self._follow(session, line)
         except (OSError, MissingFile):
@@ -152,7 +196,19 @@ class Audience(ChainroomApp):
             return
         self._arrive(session)
         self._mirror_lesson()
-        if self._page and self._lesson is None and self.home.get_view() is not self.home.get_view(self._page):
+        if self._lesson is None and not self.slide_show.is_turning:
+            self._mirror_page()
+
+    def _mirror_page(self) -> None:
+        """Go to the presenter's view, or to the page of their caption. Whoever uses this keyboard may open others."""
+        page = None if self._projection is None or self.pressed_s > self._projected_s else self._projection.page
+        if page is not None and page.screen in PAGES:
+            shown = find_selection(self)
+            if shown.screen != page.screen or page.subject not in ("", shown.subject):
+                self.slide_show.turn_to(page)
+            return
+        has_left_page = page is not None and bool(page.screen) and len(self.screen_stack) > 1
+        if self._page and (has_left_page or self.home.get_view() is not self.home.get_view(self._page)):
             self.action_go(self._page)
 
     def _mirror_lesson(self) -> None:

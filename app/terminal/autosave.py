@@ -19,6 +19,7 @@ from app.run.blocks.index import get_index
 from app.run.saves.journal import Journal
 from app.run.saves.last_run import build_document, keep_future, keep_run
 from app.run.saves.saving import keep_captions
+from app.run.saves.spectators import has_spectators
 from app.run.session import Session
 from app.run.snapshots.run_cache import measure_work, take_snapshot
 from app.terminal.shell.program import Program
@@ -68,6 +69,8 @@ class Autosave:
     def __init__(self, app: Program) -> None:
         self.is_on = True
         """False for runs that belong to another program."""
+        self.projection: object = None
+        """What the journal passes on to spectators, while there are any."""
         self._app = app
         self._journal = Journal(app.saves.directory)
         self._lock = asyncio.Lock()
@@ -78,6 +81,10 @@ class Autosave:
         """Futures that couldn't be saved; leaving tries again."""
 
     # The journal -----------------------------------------------------------------------------------------------------
+
+    def has_spectators(self) -> bool:
+        """Return whether ``chainroom watch`` follows this program."""
+        return self.is_on and has_spectators(self._app.saves.directory, self._journal.writer)
 
     async def write_changes(self, session: Session) -> None:
         """Append the run's latest changes to its journal, unless something else is being written."""
@@ -98,7 +105,7 @@ class Autosave:
     async def _write_line(self, session: Session) -> None:
         """Append a line if anything has changed. Raises OSError, StorageError."""
         app = self._app
-        line = self._journal.build_line(session, app.get_view_name(), app.describe_lesson())
+        line = self._journal.build_line(session, app.get_view_name(), app.describe_lesson(), self.projection)
         if line or self._journal.is_behind:
             await run_beside(self._journal.write, line)
 

@@ -110,7 +110,7 @@ class Connection:
 class Joined(Audience):
     """A participant's terminal."""
 
-    is_for_projector = False
+    is_for_audience = False
 
     def __init__(self, connection: Connection, node: int, ascii_glyphs: bool = False) -> None:
         super().__init__(Path(), ascii_glyphs)

@@ -5,7 +5,7 @@ import json
 from collections.abc import Callable, Coroutine, Iterator
 from io import StringIO
 from math import ceil
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, Protocol
 
 from rich.console import Console
 from textual.pilot import Pilot
@@ -14,6 +14,7 @@ from app.base.storage.saves import SaveDocument
 from app.base.text import clean_lines
 from app.run.csv_export import BLOCK_COLUMNS, build_csv, iter_blocks
 from app.run.session import Session
+from app.run.tag import SaveLink
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.next_slice import is_slice_due
 from app.terminal.widgets.internals import render_screen
@@ -40,6 +41,7 @@ class _Shot(NamedTuple):
 class _Stage(ChainroomApp):
     """The interface without a running clock."""
 
+    is_for_audience = True
     is_visiting = False  # a picture has no way back
 
     def start_clock(self) -> None:
@@ -52,11 +54,17 @@ class _Stage(ChainroomApp):
 _Draw = Callable[[_Stage, Session], Coroutine[Any, Any, str]]
 
 
-def _on_stage(draw: _Draw) -> Callable[[SaveDocument], str]:
+class _Export(Protocol):
+    def __call__(self, document: SaveDocument, origin: SaveLink | None = None) -> str:
+        """Draw a run. ``origin`` names it in the header."""
+
+
+def _on_stage(draw: _Draw) -> _Export:
     """Let a function draw a saved run, which is opened and replayed to the end."""
 
-    async def run(document: SaveDocument) -> str:
+    async def run(document: SaveDocument, origin: SaveLink | None) -> str:
         app = _Stage(document=document)
+        app.origin = origin
         async with app.run_test(size=SIZE) as pilot:
             while app.life_cycle.is_starting:
                 await pilot.pause(0.05)
@@ -67,7 +75,7 @@ def _on_stage(draw: _Draw) -> Callable[[SaveDocument], str]:
                 session.tick(0)
             return await draw(app, session)
 
-    return lambda document: asyncio.run(run(document))
+    return lambda document, origin=None: asyncio.run(run(document, origin))
 
 
 async def _show(app: _Stage, session: Session, shot: _Shot, *, is_still: bool) -> None:

@@ -8,7 +8,7 @@ Each screen reports and restores its own (``Choosing.get_location``, ``show_loca
 app/terminal/timeline/locations.py.
 """
 
-from typing import Annotated, Any, Final
+from typing import Annotated, Any, Final, NamedTuple
 
 import msgspec
 
@@ -56,6 +56,18 @@ class Location(msgspec.Struct, frozen=True, omit_defaults=True):
     """The author's selected account, from ``write_subject``, if the screen shows it or the run has payments of it."""
     label: str = ""
     """Her name for it."""
+
+    @property
+    def selection(self) -> "Location":
+        """Only what the user has opened and selected."""
+        return msgspec.structs.replace(self, analysed_us=None, account="", label="")
+
+
+class Arrival(NamedTuple):
+    """What was on screen when the user reached a moment (app/terminal/timeline/arrival.py)."""
+
+    moment: object
+    selection: Location
 
 
 OVERVIEW: Final = Location("chain", panel=3)

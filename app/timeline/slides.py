@@ -116,10 +116,14 @@ def find_slide(session: Session) -> Bookmark | None:
     return slide if session.cursor_us - slide.time_us < get_stay(session) and not is_overtaken else None
 
 
+def is_narrated(session: Session, *, is_presenting: bool) -> bool:
+    """Return whether the moment on screen belongs to a story. The present of a live run belongs to the user."""
+    is_present = session.is_live and session.bookmarks.slide is None
+    return not is_present and is_watched(session, is_presenting=is_presenting)
+
+
 def find_authors_account(session: Session) -> WalletAccount | None:
-    """Return the account of the latest caption that has one. The present of a live run belongs to the user."""
-    if session.is_live and session.bookmarks.slide is None:
-        return None
+    """Return the account of the latest caption that has one."""
     slides = list_slides(session)
     begun = slides[: count_reached(session, slides) + session.is_on_way]
     return next(filter(None, (read_account(read_location(slide)) for slide in reversed(begun))), None)

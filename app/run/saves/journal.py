@@ -40,6 +40,7 @@ from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.simulation import Simulation
 
 SUFFIX: Final = ".journal"
+_WRITER_BYTES: Final = 3
 _TEXT_KINDS: Final = (NOTES, SCHEDULED, TAG, FAMILY, ORIGIN)
 """The texts of a view that become highlights. Only earlier releases wrote notes, a family and an origin."""
 _OPEN_FLAGS: Final = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | getattr(os, "O_BINARY", 0)
@@ -98,6 +99,8 @@ class Journal:
     """Writes a session's run. Call ``build_line`` on the event loop, the other methods from one thread at a time."""
 
     def __init__(self, directory: Path) -> None:
+        self.writer = os.urandom(_WRITER_BYTES).hex()
+        """Begins the names of all its files, so that a spectator stays attached when the run changes."""
         self._directory = directory
         self._file: int | None = None
         self._path = directory
@@ -122,10 +125,12 @@ class Journal:
         """Whether a write failed. The next ``write`` retries, even with an empty line."""
         return bool(self._rest)
 
-    def build_line(self, session: Session, page: str = "", lesson: object = None) -> dict[str, Any]:
+    def build_line(
+        self, session: Session, page: str = "", lesson: object = None, projection: object = None
+    ) -> dict[str, Any]:
         """Return the changes since the last line, or an empty dictionary.
 
-        ``lesson`` is the position on a lesson's own screen, if that is shown.
+        ``lesson`` is the position on a lesson's own screen, if that is shown. ``projection`` is for spectators.
         """
         if self._file is not None and not os.path.exists(self._path):
             self._begin()  # deleted by another program, such as a sync client
@@ -141,6 +146,8 @@ class Journal:
         }
         if lesson is not None:
             view["lesson"] = lesson
+        if projection is not None:
+            view["projection"] = projection
         if session.bookmarks.slide in session.bookmarks:
             view["slide"] = session.bookmarks.index(session.bookmarks.slide)
         protocols = session.list_protocols()
@@ -207,12 +214,12 @@ class Journal:
 
     def _open(self) -> None:
         make_directory(self._directory)
-        path = self._directory / f"{os.urandom(6).hex()}{SUFFIX}"
-        lock = _lock(path)
+        path = self._directory / f"{self.writer}{os.urandom(3).hex()}{SUFFIX}"
+        lock = lock_file(path)
         try:
             self._file = os.open(path, _OPEN_FLAGS, FILE_MODE)
         except OSError:
-            _release(lock)
+            release_lock(lock)
             raise
         self._path = path
         self._lock = lock
@@ -227,7 +234,7 @@ class Journal:
         while self._replaced:
             path, lock, written = self._replaced.pop()
             remove_journal(path, written.build_document(), written.session.given_up if written.session else None)
-            _release(lock)
+            release_lock(lock)
 
     def close(self, *, is_saved: bool = True) -> None:
         """Close the journal, and delete it if its run has been saved. The next line begins a new one."""
@@ -235,7 +242,7 @@ class Journal:
         if is_saved:
             self._remove_replaced()
         for _, lock, _ in self._replaced:
-            _release(lock)
+            release_lock(lock)
         self._replaced = []
         self._begin()
 
@@ -269,10 +276,15 @@ def find_journal(directory: Path) -> Path:
     """Return the latest journal that another program is writing. Raises MissingFile."""
     for path in reversed(_list(directory)):
         try:
-            _release(_lock(path))
+            release_lock(lock_file(path))
         except StorageBusy:
             return path
     raise MissingFile(f"No other chainroom instance is using {directory} for its saves.")
+
+
+def read_writer(journal: Path) -> str:
+    """Return the ``Journal.writer`` of a file."""
+    return journal.name[: 2 * _WRITER_BYTES]
 
 
 def is_open(directory: Path, run_id: str) -> bool:
@@ -280,7 +292,7 @@ def is_open(directory: Path, run_id: str) -> bool:
     for path in _list(directory):
         with suppress(OSError, StorageError):
             try:
-                _release(_lock(path))
+                release_lock(lock_file(path))
             except StorageBusy:
                 if (document := read_journal(path)) and read_tag(document).id == run_id:
                     return True
@@ -296,7 +308,7 @@ def take_abandoned(directory: Path, save: Callable[[SaveDocument, float], str]) 
         lock = None
         problem = ""
         try:
-            lock = _lock(path)
+            lock = lock_file(path)
         except StorageBusy:
             continue
         except StorageError as error:  # the directory may be read-only
@@ -311,7 +323,7 @@ def take_abandoned(directory: Path, save: Callable[[SaveDocument, float], str]) 
             found = [Abandoned({}, 0.0, str(error))]
         finally:
             if lock is not None:
-                _release(lock)
+                release_lock(lock)
         yield from found
 
 
@@ -361,7 +373,7 @@ def delete_abandoned(directory: Path, is_unwanted: Callable[[SaveDocument], bool
 def delete_unless_open(path: Path, is_unwanted: Callable[[Path], bool] = lambda _: True) -> None:
     """Delete a journal, unless a program is writing it. Raises StorageError."""
     try:
-        lock = _lock(path)
+        lock = lock_file(path)
     except StorageBusy:
         return
     try:
@@ -370,7 +382,7 @@ def delete_unless_open(path: Path, is_unwanted: Callable[[Path], bool] = lambda 
                 for file in (path, _get_marker(path)):
                     erase_file(file)
     finally:
-        _release(lock)
+        release_lock(lock)
 
 
 def _get_marker(path: Path) -> Path:
@@ -462,8 +474,8 @@ def list_pauses(session: Session) -> tuple[dict[str, Any], ...]:
     return () if session.is_playing else ({"time_us": session.cursor_us, "kind": PAUSED, "text": ""},)
 
 
-def _lock(path: Path) -> Any:
-    """Return the lock of a journal. Raises StorageBusy, StorageError."""
+def lock_file(path: Path) -> Any:
+    """Return the lock of a file, such as a journal. Raises StorageBusy, StorageError."""
     from filelock import FileLock, Timeout
 
     lock = FileLock(f"{path}.lock", timeout=0, mode=FILE_MODE)
@@ -475,7 +487,8 @@ def _lock(path: Path) -> Any:
     return lock
 
 
-def _release(lock: Any) -> None:
+def release_lock(lock: Any) -> None:
+    """Release a lock, and delete its file."""
     lock.release()
     with suppress(OSError):
         Path(lock.lock_file).unlink(missing_ok=True)

@@ -316,7 +316,7 @@ class Panels(Choosing):
                 box = (panel if beside else there[0]).widget.parent  # it is laid out already, unlike the panel
                 width = (box.size.width if isinstance(box, Widget) else 0) or self.size.width
                 title = build_tabs([panel.title for panel in turning], indices, width - FRAME, own=lead)
-                widget.border_subtitle = NEXT
+                widget.border_subtitle = "" if self.app.is_for_audience else NEXT
             elif widget.border_subtitle == NEXT.markup:
                 widget.border_subtitle = ""
             if widget.border_title != title.markup:  # setting it repaints the whole widget

@@ -5,14 +5,14 @@ from typing import Final
 from msgspec.structs import replace
 
 from app.base.formatting import format_clock
-from app.run.lesson_records import read_record
 from app.run.saves.saving import keep_captions
 from app.run.session import Session
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
-from app.terminal.timeline.locations import PAGES, can_show, find_location
+from app.terminal.timeline.arrival import has_moved, list_current, note_arrival
+from app.terminal.timeline.locations import find_location
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.workers import start_worker
-from app.timeline.locations import Location, put_location, read_location
+from app.timeline.locations import LOCATION, Location, put_location, read_location
 from app.timeline.slides import find_index, is_caption, list_slides
 from chain.replay import Bookmark
 from chain.units import TimeUs
@@ -22,11 +22,12 @@ NOTE_LETTERS: Final = 1000
 NEW: Final = (
     "Your caption will be shown with the current screen and selection. Press esc to add a bookmark without a caption."
 )
+ELSEWHERE: Final = "It stays on the screen that it was written for. To caption this one, choose “Add another”."
 NO_SCREEN: Final = "Captions can't be linked to this page, so yours will appear on whichever screen is open."
 
 
 def ask_caption(app: WalletProgram) -> None:
-    """Edit the bookmark of this moment and screen, which is set first if there is none."""
+    """Edit the bookmark of this moment, which is set first if there is none."""
     location = find_location(app)
     _edit(app, _find_bookmark(app, location), location)
 
@@ -57,20 +58,19 @@ def _set_bookmark(session: Session, at_us: TimeUs | None = None) -> Bookmark:
 
 
 def _find_bookmark(app: WalletProgram, location: Location) -> Bookmark | None:
-    """Return the bookmark that the user is looking at. One of this moment with another subject is another slide."""
-    session = app.run_shown
-    slide = session.bookmarks.slide
+    """Return the bookmark to edit. Whoever has turned to something else at this moment wants another slide."""
+    current = list_current(app.run_shown)
+    written = [bookmark for bookmark in current if _is_written(bookmark)]
+    here = [bookmark for bookmark in written if read_location(bookmark).selection == location.selection]
+    blank = [bookmark for bookmark in current if not _is_written(bookmark)]
+    if has_moved(app):
+        return next(iter(here + blank), None)
+    stepped = [bookmark for bookmark in written if bookmark is app.run_shown.bookmarks.slide]
+    return next(iter(stepped + here + written + blank), None)
 
-    def is_here(bookmark: Bookmark) -> bool:
-        own = read_location(bookmark)
-        has_subject = own.screen not in PAGES or bool(PAGES[own.screen].kinds)
-        is_same = own.screen == location.screen and (own.subject in ("", location.subject) or not has_subject)
-        is_stepped_to = bookmark is slide and not session.is_on_way  # a refused command has moved the cursor
-        is_now = bookmark.time_us == session.cursor_us or is_stepped_to
-        return is_now and read_record(bookmark) is None and (is_same or not can_show(app, own))
 
-    found = [bookmark for bookmark in session.bookmarks if is_here(bookmark)]
-    return slide if find_index(found, slide) is not None else next(reversed(found), None)
+def _is_written(bookmark: Bookmark) -> bool:
+    return is_caption(bookmark) or bool(bookmark.note)
 
 
 def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> Form:
@@ -80,10 +80,14 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
         if not values["name"] and not values.get("note"):
             raise Refused("Write a caption, or press esc.", "name")
         name = values["name"] or (f"bookmark {len(session.bookmarks)}" if is_caption(bookmark) else bookmark.name)
-        written = put_location(replace(bookmark, name=name, note=values.get("note", bookmark.note)), location)
+        written = replace(bookmark, name=name, note=values.get("note", bookmark.note))
+        if not (_is_written(bookmark) and LOCATION in bookmark.values):
+            written = put_location(written, location)
         session.bookmarks.replace(bookmark, written)
         if is_caption(written) and not session.is_playing and session.cursor_us == written.time_us:
             session.bookmarks.slide = written
+        app.arrival = None
+        note_arrival(app)
 
     def remove(_: Values) -> bool:
         session.bookmarks.remove(bookmark)
@@ -112,5 +116,7 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
 def _describe(session: Session, bookmark: Bookmark, location: Location) -> str:
     slides = list_slides(session)
     if (index := find_index(slides, bookmark)) is not None:
-        return f"You are editing caption {index + 1} of {len(slides)}."
+        editing = f"You are editing caption {index + 1} of {len(slides)}."
+        is_elsewhere = read_location(bookmark).screen not in ("", location.screen)
+        return f"{editing} {ELSEWHERE}" if is_elsewhere else editing
     return NEW if location.screen else NO_SCREEN

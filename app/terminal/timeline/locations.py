@@ -12,6 +12,7 @@ from textual.screen import Screen
 from textual.widget import AwaitMount
 
 from app.base.entities import Entity, Kind
+from app.base.storage.accounts import WalletAccount
 from app.run.blocks.index import get_block
 from app.run.payments.transaction_view import find_submission
 from app.run.session import Session
@@ -103,16 +104,22 @@ def name_screen(app: WalletProgram) -> str:
 
 def find_location(app: WalletProgram) -> Location:
     """Return where the user is, and with which account. One that plays no part isn't given away."""
-    location = _find_selection(app)
+    location = find_selection(app)
     account = app.shown_account
     if account is None:
         return location
     if location.screen not in OF_ACCOUNT and not app.payments.compute_account(account.address, 1).payments:
         return location
+    return put_account(location, account)
+
+
+def put_account(location: Location, account: WalletAccount) -> Location:
+    """Return a location with an account's address and name, and nothing else of it."""
     return replace(location, account=write_subject(Entity("address", account.address)), label=account.label)
 
 
-def _find_selection(app: WalletProgram) -> Location:
+def find_selection(app: WalletProgram) -> Location:
+    """Return the screen that the user sees, and what is selected there."""
     screen = name_screen(app)
     stage = _get_stage(app)
     if screen and isinstance(stage, Choosing):
@@ -158,7 +165,7 @@ async def show_location(app: WalletProgram, location: Location) -> None:
         return
     page = PAGES.get(location.screen)
     _choose_account(app, location)
-    now = _find_selection(app)
+    now = find_selection(app)
     if now.screen != location.screen or (page is not None and page.kinds and now.subject != location.subject):
         with app.batch_update():  # the audience doesn't see what lies between two pages
             await _close_pages(app)

@@ -89,7 +89,16 @@ class SlideShow:
         """Start going to the caption's screen, if that has changed or the user has asked for it."""
         self._is_asked |= is_asked
         if (location := self._take_change()) is not None:
-            start_worker(self._app, partial(self._show, location))
+            self.turn_to(location)
+
+    def turn_to(self, location: Location) -> None:
+        """Start going to a screen."""
+        start_worker(self._app, partial(self._show, location))
+
+    @property
+    def is_turning(self) -> bool:
+        """Whether a screen is being opened."""
+        return self._turn.locked()
 
     async def catch_up(self) -> bool:
         """Go to the caption's screen if it has changed, and return whether it has."""

@@ -15,7 +15,9 @@ if TYPE_CHECKING:
     from app.base.storage.accounts import WalletAccount
     from app.base.storage.keystore import Keystore
     from app.run.payments.signing_warnings import Preview
+    from app.run.session import Session
     from app.terminal.shell.view import View
+    from app.timeline.locations import Arrival
     from app.views.wallet.payments import Payments
     from app.views.wallet.wallet import Wallets
     from chain.ledger.actions import Call, Create
@@ -39,7 +41,11 @@ class ContractLookup(Protocol):
 class WalletProgram(Program):
     """Adds the user's wallet and payments."""
 
+    arrival: "Arrival | None" = None
+    """None unless the moment on screen has a bookmark."""
     _payments: "Payments | None" = None
+    _first_selected: "tuple[str, Address | None] | None" = None
+    """The id of a recording's future, and the account that was selected when it was opened."""
 
     @property
     @abstractmethod
@@ -75,15 +81,38 @@ class WalletProgram(Program):
     @property
     def authors_account(self) -> "WalletAccount | None":
         """The account with which the captions on screen were written, unless the wallet has it. It is only shown."""
-        if self.session is None or not self.session.bookmarks:
+        session = self.session
+        if session is None or not session.bookmarks:
             return None
-        from app.timeline.slides import find_authors_account, is_watched
+        from app.timeline.slides import find_authors_account
 
-        if not is_watched(self.session, is_presenting=self.is_presenting):
-            return None
-        account = find_authors_account(self.session)
-        is_own = account is not None and any(own.address == account.address for own in self.wallets.accounts)
-        return None if is_own else account
+        is_narrated = self.is_in_story
+        is_future_of_story = session.tag.is_visit and not session.is_lesson
+        account = find_authors_account(session) if is_narrated or is_future_of_story else None
+        if account is None or self.is_for_audience:
+            return account
+        is_own = any(own.address == account.address for own in self.wallets.accounts)
+        return None if is_own or (not is_narrated and self._has_own_account(session)) else account
+
+    @property
+    def is_in_story(self) -> bool:
+        """Whether the moment on screen belongs to the captions' author, so that the user can't act with an account."""
+        from app.timeline.slides import is_narrated
+
+        return is_narrated(self.run_shown, is_presenting=self.is_presenting)
+
+    def _has_own_account(self, session: "Session") -> bool:
+        """Return whether the user has payments in a run, or has made or selected an account since it was opened."""
+        if session.has_own_account or session.catch_up_us is not None:
+            return session.has_own_account
+        selected = self.wallets.account
+        address = None if selected is None else selected.address
+        if self._first_selected is None or self._first_selected[0] != session.tag.id:
+            self._first_selected = (session.tag.id, address)
+            views = (self.payments.compute_account(own.address, 1) for own in self.wallets.accounts)
+            session.has_own_account = any(view.payments for view in views)
+        session.has_own_account |= address != self._first_selected[1]
+        return session.has_own_account
 
     @property
     def shown_account(self) -> "WalletAccount | None":

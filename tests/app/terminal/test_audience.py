@@ -135,7 +135,7 @@ async def test_shows_the_story_of_a_run_that_is_opened_later_and_denies_no_walle
     journal.write(journal.build_line(Session(build(read_shipped_scenario("quiet"), 5)), "wallet"))
     app = Audience(tmp_path / "saves")
     async with app.run_test(size=(80, 24)):
-        await wait_until(lambda: "A throwaway account appears only" in get_text(app), lambda: get_text(app))
+        await wait_until(lambda: "There is no account to show yet." in get_text(app), lambda: get_text(app))
         await wait_until(lambda: app.get_view("contracts"))
         journal.write(journal.build_line(Session(build(read_shipped_scenario("escrow"), 5)), "contracts"))
         await wait_until(lambda: "▸Story" in get_text(app), lambda: get_text(app))

@@ -112,6 +112,20 @@ def test_a_picture_shows_the_page_of_the_closing_caption(still_app, screen, text
     assert "secret" not in shown
 
 
+def test_a_picture_names_its_save_and_says_nothing_about_keys(still_app, tmp_path) -> None:
+    run = build(read_shipped_scenario("quiet"), 7)
+    run.run_until(TimeUs(5 * SECOND))
+    location = Location("wallet", f"address {run.world.faucet.address.hex()}", label="Maya")
+    Saves(tmp_path / "saves").write("monday", record(run, (put_location(Bookmark(run.now_us, "Look"), location),)))
+    picture = tmp_path / "talk.svg"
+    result = CliRunner().invoke(cli, ["saves", "export", "monday", str(picture), "--saves", str(tmp_path / "saves")])
+    assert result.exit_code == 0, result.output
+    shown = re.sub(r"<[^>]*>", "", picture.read_text(encoding="utf-8")).replace("&#160;", " ")
+    assert re.search(r"chainroom +monday", shown)
+    assert "Maya" in shown
+    assert not re.search("Press|menu|enter open|Restore", shown)
+
+
 @pytest.mark.parametrize(("name", "has_note"), [("talk.pdf", True), ("talk.JPG", True), ("talk.json", False)])
 def test_an_export_with_another_extension_says_that_it_is_a_save(tmp_path, name, has_note) -> None:
     result = CliRunner().invoke(cli, ["saves", "export", "first-payment", str(tmp_path / name)])

@@ -166,6 +166,14 @@ class LabView(Panels, View):
         """Whether a comparison is running."""
         return self._worker is not None
 
+    @property
+    def shows_own_result(self) -> bool:
+        """Whether it shows more than the Lab of a second screen, which has run no experiment and selects none."""
+        menu = self.query_one(ExperimentMenu)
+        is_measured = menu.has_class("-tried") and menu.chosen is not EXPERIMENTS[0]
+        is_kept = find_result(self.app.run_shown, menu.chosen.title) is not None
+        return self.has_class("-comparing") or is_measured or is_kept
+
     def _show_board(self) -> None:
         self._first = min(self._first, self._count_positions() - 1)
         self._board.show_table(present.build_board(self._scores, self._first, self._board.size.width))

@@ -21,6 +21,8 @@ from app.views.wallet.wallet import Wallets
 
 NOT_SAVED: Final = "Not saved: changes will be lost when this tab closes."
 KEEP: Final = Offer("w Keep it")
+NO_ACCOUNT: Final[list[Line]] = [[("There is no account to show yet.", "strong")]]
+"""What an audience reads in place of the invitation."""
 
 
 def build_card(
@@ -36,7 +38,7 @@ def build_card(
 ) -> list[Line]:
     """Return the lines below the balances. ``tokens`` are those that have no room there."""
     address = write_account(account, app.ledger)
-    copying = _offer("y Copy", "Q QR") if width >= 80 and account == app.account else []
+    copying = _offer("y Copy", "Q QR") if width >= 80 and account == app.account and not app.is_for_audience else []
     can_pay = is_live and is_own and not account.is_watch_only
     paying = _offer("s Send", "f Get coins") if can_pay and not is_sending else []
     listed = " · ".join(f"{token.whole}{token.fraction} {token.label}" for token in tokens)
@@ -63,11 +65,8 @@ def build_card(
     ]
 
 
-def build_invitation(wallets: Wallets, *, is_mirror: bool) -> list[Line]:
-    """Return what the view says while there is no account. A mirror of another program can't see its throwaway one."""
-    if is_mirror and not wallets.problem:
-        reason = "A throwaway account appears only in the terminal that created it."
-        return [[("There is no saved wallet to show.", "strong")], [], [(reason, "text")]]
+def build_invitation(wallets: Wallets) -> list[Line]:
+    """Return what the view says while there is no account."""
     problem = wallets.problem
     first = "No wallet is open. Switch to one in the menu (e)." if wallets.others else "You don't have a wallet yet."
     rest = [

@@ -36,7 +36,7 @@ from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.wallet.accounts import get_coins
-from app.terminal.views.wallet.card import build_card, build_invitation
+from app.terminal.views.wallet.card import NO_ACCOUNT, build_card, build_invitation
 from app.terminal.views.wallet.figure import CRAMPED_CELLS, FRAME_CELLS, Balances
 from app.terminal.views.wallet.history import ELSEWHERE, NO_PAYMENTS, PaymentHistory
 from app.terminal.wallet_dialogs.dialogs import ContactDialog, list_recipients
@@ -72,6 +72,9 @@ from app.views.wallet.payment_history import (
 from chain.ledger.actions import Transfer
 
 OF_AUTHOR: Final = "This account belongs to the caption's author. You can only view it."
+OF_STORY: Final = (
+    f"You can only view the story's account. Press {name_key('wallet.faucet')} to get coins in an account of your own."
+)
 FORM_ROWS: Final = 7
 """With its heading."""
 SIDE_CELLS: Final = 42
@@ -140,7 +143,7 @@ class WalletView(Panels, View):
                     CONTACT_COLUMNS,
                     id="wallet-contacts",
                     classes="panel",
-                    empty=f"Press {name_key('wallet.contact')} to add one",
+                    empty="" if self.app.is_for_audience else f"Press {name_key('wallet.contact')} to add one",
                 )
                 yield FieldList(id="wallet-numbers", classes="panel")
                 with Horizontal(id="wallet-actions", classes="buttons"):
@@ -221,8 +224,20 @@ class WalletView(Panels, View):
     def _describe_lending(self) -> str:
         """Return whose account is shown if it isn't the wallet's; empty otherwise."""
         if self.app.authors_account is not None:
-            return OF_AUTHOR
+            return OF_AUTHOR if self.app.is_in_story else OF_STORY
         return "" if self.app.lesson_account is None else OF_LESSON
+
+    @property
+    def _can_leave_story(self) -> bool:
+        """Whether the story's account only stands in until the user turns to one of their own."""
+        app = self.app
+        return app.authors_account is not None and not (app.is_in_story or app.is_for_audience)
+
+    def _list_accounts(self) -> tuple[WalletAccount, ...]:
+        lent = self.app.authors_account or self.app.lesson_account
+        if lent is None:
+            return () if self.app.shown_account is None else self.app.wallets.accounts
+        return (lent, *self.app.wallets.accounts) if self._can_leave_story else (lent,)
 
     def get_payment(self) -> Payment | None:
         return self.history.get_payment()
@@ -234,8 +249,9 @@ class WalletView(Panels, View):
         payments = self.app.payments
         wallets.poll()
         lent = self.app.authors_account or self.app.lesson_account
-        accounts = (lent,) if lent else wallets.accounts
-        account = lent or wallets.account
+        accounts = self._list_accounts()
+        account = self.app.shown_account
+        is_for_audience = self.app.is_for_audience
         if account is not None and account not in accounts:
             return  # a thread is replacing the wallet
         if account is not None and self.has_class("-none"):  # there is a wallet now, and its keys work at once
@@ -244,15 +260,16 @@ class WalletView(Panels, View):
         self.update_classes(
             {
                 "-none": account is None,
-                "-formless": lent is not None or (self._is_folded and not self._is_sending),
+                "-formless": lent is not None or is_for_audience or (self._is_folded and not self._is_sending),
                 "-authors": self.app.authors_account is not None,
                 "-cramped": width < CRAMPED_CELLS,
             }
         )
         self._fit_buttons(width)
         if account is None:
-            is_mirror = self.app.is_following and session.send is None  # a class's terminals have their own wallets
-            self.query_one("#wallet-invitation", Lines).show(build_invitation(wallets, is_mirror=is_mirror))
+            self.query_one("#wallet-invitation", Lines).show(
+                NO_ACCOUNT if is_for_audience else build_invitation(wallets)
+            )
             return
         views = [payments.compute_account(account.address) for account in accounts]
         self.view = view = views[accounts.index(account)]
@@ -266,6 +283,7 @@ class WalletView(Panels, View):
         self._show_account(session, account, view, holders)
         listed = view.list_history()
         empty = ELSEWHERE if any(view.payments or view.balance.confirmed for view in views) else NO_PAYMENTS
+        empty = "No payments yet." if is_for_audience else empty
         self.history.show_payments(listed, holders, empty, width - SPREAD_SIDE_CELLS if self.is_spread else width)
         self._show_replacing()
         self.fold()
@@ -292,9 +310,8 @@ class WalletView(Panels, View):
         if self.is_new("accounts", rows):
             self.accounts.cursor = accounts.index(chosen)
             self.accounts.show(len(rows), rows.__getitem__)
-        contacts = [
-            (Cell(contact.label), Cell(holders.shorten(contact.address), "muted")) for contact in wallets.contacts
-        ]
+        listed = () if self.app.is_for_audience else wallets.contacts
+        contacts = [(Cell(contact.label), Cell(holders.shorten(contact.address), "muted")) for contact in listed]
         if self.is_new("contacts", contacts):
             self.contacts.show(len(contacts), contacts.__getitem__)
         if self.is_new("lock", wallets.is_locked):
@@ -314,7 +331,9 @@ class WalletView(Panels, View):
             state = "locked"
         else:
             state = "unlocked"
-        self._title = f"{clean(account.label, 24)} · {state}"
+        is_for_audience = self.app.is_for_audience
+        name = clean(account.label, 24)
+        self._title = name if is_for_audience else f"{name} · {state}"
         payments = self.app.payments
         hindrance = payments.find_hindrance(account)
         has_form = not self.has_class("-formless")
@@ -335,14 +354,16 @@ class WalletView(Panels, View):
             assets[max(1, large) :],
             width=self.size.width,
             is_live=session.is_live,
-            is_own=not lending,
+            is_own=not (lending or is_for_audience),
             is_sending=self._is_sending,
         )
         if not (has_form and self._is_folded):  # a small window needs these rows for the form
             lines += _wrap_prose(describe_income(self.app, account.address), "text", cells)
             lines += _wrap_prose(payments.describe_stand_in(), "warning", cells)
-        if lending:
-            lines.append([(lending, "muted")])
+        if is_for_audience:
+            lines += _wrap_prose(self.form.describe_outage(), "warning", cells)
+        elif lending:
+            lines += _wrap_prose(lending, "muted", cells)
         elif not has_form:  # which would say so
             lines += _wrap_prose(hindrance or self.form.describe_outage(), "warning", cells)
         card = self.query_one("#wallet-card", Lines)
@@ -361,7 +382,7 @@ class WalletView(Panels, View):
 
     def _show_replacing(self) -> None:
         can_replace = not explain_no_replacement(self.get_payment())
-        if self.is_new("buttons", can_replace):
+        if self.is_new("buttons", can_replace) and not self.app.is_for_audience:
             usual = (("enter open", "enter"), ("? why", "question_mark"))
             keys = (("u speed up", "u"), ("x cancel", "x")) if can_replace else usual
             self.history.border_subtitle = Content(" ").join(build_key_link(f" {text} ", key) for text, key in keys)
@@ -371,15 +392,19 @@ class WalletView(Panels, View):
     # Accounts and names ----------------------------------------------------------------------------------------------
 
     def action_turn(self, step: int) -> None:
-        if self.app.wallets.accounts:
-            self._choose((self.app.wallets.chosen + step) % len(self.app.wallets.accounts))
+        accounts = self._list_accounts()
+        if (shown := self.app.shown_account) in accounts:
+            self._choose((accounts.index(shown) + step) % len(accounts))
 
     @on(VirtualTable.RowChosen, "#wallet-accounts")
     def on_account_chosen(self, event: VirtualTable.RowChosen) -> None:
         self._choose(event.row)
 
     def _choose(self, index: int) -> None:
-        if not self._describe_lending():
+        if self._can_leave_story and index:
+            self.app.run_shown.has_own_account = True
+            self.app.wallets.chosen = index - 1
+        elif not self._describe_lending():
             self.app.wallets.chosen = index
         self.app.show()
 
@@ -411,6 +436,7 @@ class WalletView(Panels, View):
 
     def start_payment(self) -> None:
         """Focus the send form. Without a wallet, get coins first, and suggest a payment."""
+        self.app.run_shown.has_own_account |= self._can_leave_story
         if lending := self._describe_lending():
             self.app.show_notice(lending)
             return

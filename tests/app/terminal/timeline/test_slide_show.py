@@ -230,6 +230,21 @@ async def test_a_refused_command_leaves_the_caption_to_be_edited(start_still: An
         assert [bookmark.name for bookmark in app.run_shown.bookmarks] == ["B"]
 
 
+async def test_a_caption_is_edited_from_another_page_unless_the_user_has_turned_away(start_still: Any) -> None:
+    async with start_still(seconds=60, views=("network", "chain", "wallet")) as (app, pilot):
+        bookmarks = app.run_shown.bookmarks
+        await pilot.press("space", "3", "f", *in_menu("Bookmark"), "A", "enter")
+        written = bookmarks[0].values
+        await pilot.press("home", "1", "end", *in_menu("Bookmark"))
+        assert "It stays on the screen" in app.get_text()
+        await pilot.press("B", "enter")
+        assert [(bookmark.name, bookmark.values) for bookmark in bookmarks] == [("B", written)]
+        await pilot.press("2", *in_menu("Bookmark"), "C", "enter")
+        await pilot.press("left", *in_menu("Bookmark"), "escape", *in_menu("Bookmark"), "D", "enter")
+        await pilot.press(*in_menu("Bookmark"), "E", "enter")
+        assert [bookmark.name for bookmark in bookmarks] == ["B", "C", "E"]
+
+
 async def test_a_recording_waits_for_its_readers_and_its_presenter_hears_refusals(start_still: Any) -> None:
     async with start_still((80, 24), seconds=0, views=("network", "chain")) as (app, pilot):
         app.open_run(Source("save", "a-fork"))

@@ -1,0 +1,116 @@
+"""A presenter knows what the audience sees, and a branch keeps the story's account."""
+
+import subprocess
+import sys
+
+import pytest
+from msgspec.structs import replace
+
+from app.base.storage.paths import get_saves
+from app.base.storage.saves import Saves
+from app.run.new_run import set_protocol
+from app.run.saves.journal import find_journal, read_writer
+from app.run.saves.saving import save_session
+from app.run.saves.spectators import Seat, has_spectators
+from app.run.saves.starting import Source, build_session, read_shipped_scenario
+from app.run.session import Session
+from app.terminal.audience import Audience
+from app.terminal.timeline.locations import name_screen
+from app.timeline.locations import Location, put_location
+from app.timeline.slides import find_slide
+from chain.replay import Bookmark
+from chain.scenario import build
+from chain.units import SECOND
+from tests.helpers.quiet_pilot import get_text, in_menu, wait_until
+from tests.helpers.wallet_player import play
+
+SPECTATOR = """
+import pathlib, sys
+from app.run.saves.spectators import Seat
+seat = Seat()
+seat.take(pathlib.Path(sys.argv[1]))
+print(flush=True)
+input()
+"""
+
+
+@pytest.fixture(autouse=True)
+def home(tmp_path, monkeypatch):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    monkeypatch.setattr("app.timeline.slides.WAY_S", 0.05)
+    monkeypatch.setattr("app.terminal.application.NOTE_EVERY_S", 0.2)
+
+
+async def test_the_projector_shows_the_account_and_the_presenter_sees_what_it_lacks(tmp_path):
+    async with play(tmp_path, (120, 36), ("network", "wallet", "lab")) as player:
+        await player.press("3", "f")
+        await wait_until(lambda: list(get_saves().glob("*.journal")))
+        assert "projector" not in player.text
+        projector = Audience(get_saves())
+        async with projector.run_test(size=(100, 30)):
+            await player.see("The projector follows")
+            address = player.app.account.address_text
+            await wait_until(lambda: address in get_text(projector), lambda: get_text(projector))
+            assert "Throwaway" in get_text(projector)
+            assert "Get coins" not in get_text(projector)
+            await player.press("1", "c")
+            await player.see("can't show this page")
+            await player.press(*in_menu("Bookmark"), "A", "enter")
+            await player.see("The projector follows")
+            await wait_until(lambda: name_screen(projector) == "consensus")
+            await player.press("escape")
+            await wait_until(lambda: name_screen(projector) == "network")
+            await player.press("6", "c", "x")
+            await player.see("can't show this experiment")
+        await player.until(lambda: "projector" not in player.text)
+
+
+async def test_a_killed_spectator_is_not_attached_but_the_other_one_is(tmp_path):
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        await player.until(lambda: list(get_saves().glob("*.journal")))
+        journal = find_journal(get_saves())
+        command = [sys.executable, "-c", SPECTATOR, str(journal)]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as killed:
+            killed.stdout.readline()
+            assert not has_spectators(get_saves(), "another program")
+            other = Seat()
+            other.take(journal)
+            other.leave()
+            await player.see("The projector follows")
+            other.take(journal)
+            killed.kill()
+        assert has_spectators(get_saves(), read_writer(journal))
+        assert len(list(get_saves().glob(".*.spectator.lock"))) == 1
+        other.leave()
+        await player.until(lambda: "projector" not in player.text)
+
+
+@pytest.mark.parametrize(("has_account", "key"), [(False, "f"), (True, "f"), (True, "s"), (True, "]")])
+async def test_a_branch_shows_the_storys_account_until_the_presenter_turns_to_their_own(tmp_path, has_account, key):
+    story = build_session("quiet", 1, None)
+    story.simulation.run_until(10 * SECOND)
+    location = Location("wallet", f"address {story.simulation.world.faucet.address.hex()}", label="Maya")
+    story.bookmarks.add(put_location(Bookmark(5 * SECOND, "Her coins"), location))
+    save_session(Saves(get_saves()), story, "talk")
+    async with play(tmp_path, (120, 36), ("network", "wallet")) as player:
+        if has_account:
+            player.app.wallets.take_account()
+        player.app.open_run(Source("save", "talk", is_presented=True))
+        await player.until(lambda: player.session.replay is not None)
+        await player.press("pagedown")
+        await player.until(lambda: find_slide(player.session))
+        await player.press("B")
+        await player.until(lambda: player.session.is_at_work)
+        await player.see("Maya · read-only", "the story's account")
+        await player.press(key)
+        await player.see("Throwaway · unlocked")
+
+
+def test_a_copied_caption_keeps_its_protocol_when_the_original_is_edited():
+    scenario = read_shipped_scenario("quiet")
+    original = Session(build(scenario, 5))
+    caption = original.bookmark("Both halves go on")
+    future = Session(build(set_protocol(scenario, "raft"), 5), parent=original)
+    future.bookmarks.replace_all(original.bookmarks)
+    original.bookmarks.replace(caption, replace(caption, name="Both go on", note="Ask why"))
+    assert future.list_protocols() == original.list_protocols()
