@@ -178,10 +178,12 @@ class Audience(ChainroomApp):
         if session is None or session.catch_up_us is not None:
             return
         try:
+            if self.is_for_audience and self.life_cycle.is_starting and self._has_ended():
+                return  # the views that another run begins with are still being mounted
             if self._has_ended():
                 self.session = session = self._build_session()
                 if self.is_for_audience:
-                    self.action_go(self._page or "network")  # open pages show the former run
+                    self.action_go("network")  # open pages show the former run
                     self.home.begin()
                     self.follow_captions(is_asked=True)
             for line in self._read_lines():

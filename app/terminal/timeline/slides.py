@@ -111,9 +111,10 @@ class SlideShow:
         app = self._app
         session = app.run_shown
         if session is not self._session:
+            if session.parent is None or session.parent is not self._session:  # a branch stays on its screen
+                self._screen = "contracts" if session.has_story else session.first_view
             self._session = session
             self._shown = (None, False)
-            self._screen = "contracts" if session.has_story else session.first_view
         if app.screen.is_modal or not self.is_on or not (session.is_on_way or _is_computed(session)):
             return None
         slide = session.bookmarks.slide if session.is_on_way else find_slide(session)

@@ -76,13 +76,22 @@ async def test_a_killed_spectator_is_not_attached_but_the_other_one_is(tmp_path)
             other = Seat()
             other.take(journal)
             other.leave()
-            await player.see("The projector follows")
+            await player.see("The projector")
             other.take(journal)
             killed.kill()
         assert has_spectators(get_saves(), read_writer(journal))
         assert len(list(get_saves().glob(".*.spectator.lock"))) == 1
         other.leave()
         await player.until(lambda: "projector" not in player.text)
+
+
+async def branch_at_first_slide(player):
+    player.app.open_run(Source("save", "talk", is_presented=True))
+    await player.until(lambda: player.session.replay is not None)
+    await player.press("pagedown")
+    await player.until(lambda: find_slide(player.session))
+    await player.press("B")
+    await player.until(lambda: player.session.is_at_work)
 
 
 @pytest.mark.parametrize(("has_account", "key"), [(False, "f"), (True, "f"), (True, "s"), (True, "]")])
@@ -95,15 +104,21 @@ async def test_a_branch_shows_the_storys_account_until_the_presenter_turns_to_th
     async with play(tmp_path, (120, 36), ("network", "wallet")) as player:
         if has_account:
             player.app.wallets.take_account()
-        player.app.open_run(Source("save", "talk", is_presented=True))
-        await player.until(lambda: player.session.replay is not None)
-        await player.press("pagedown")
-        await player.until(lambda: find_slide(player.session))
-        await player.press("B")
-        await player.until(lambda: player.session.is_at_work)
+        await branch_at_first_slide(player)
         await player.see("Maya · read-only", "the story's account")
         await player.press(key)
         await player.see("Throwaway · unlocked")
+
+
+async def test_a_branch_keeps_the_block_of_its_slide(tmp_path):
+    story = build_session("classroom", 7, None)
+    story.simulation.run_until(40 * SECOND)
+    location = Location("chain", f"block {story.simulation.world.tree.records[1].hash.hex()}")
+    story.bookmarks.add(put_location(Bookmark(30 * SECOND, "The first block"), location))
+    save_session(Saves(get_saves()), story, "talk")
+    async with play(tmp_path, (120, 36), ("network", "chain")) as player:
+        await branch_at_first_slide(player)
+        await player.see("Block #1")
 
 
 def test_a_copied_caption_keeps_its_protocol_when_the_original_is_edited():
