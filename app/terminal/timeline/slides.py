@@ -111,10 +111,9 @@ class SlideShow:
         app = self._app
         session = app.run_shown
         if session is not self._session:
-            if session.parent is None or session.parent is not self._session:  # a branch stays on its screen
-                self._screen = "contracts" if session.has_story else session.first_view
             self._session = session
             self._shown = (None, False)
+            self._screen = "contracts" if session.has_story else session.first_view
         if app.screen.is_modal or not self.is_on or not (session.is_on_way or _is_computed(session)):
             return None
         slide = session.bookmarks.slide if session.is_on_way else find_slide(session)
@@ -125,6 +124,8 @@ class SlideShow:
         if (slide, session.is_on_way) == self._shown and not self._is_asked:
             return None
         is_wanted = self._is_asked or was_on_way or self._turn.locked() or name_screen(app) == self._screen
+        has_branched = before is None and session.parent is not None  # the screen has forgotten its selection
+        is_wanted |= has_branched and name_screen(app) == location.screen
         self._shown = (slide, session.is_on_way)
         self._is_asked = False
         if slide is None and before is not None:
