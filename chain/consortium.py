@@ -65,7 +65,10 @@ def check_access(parameters: AccessParameters, nodes: int) -> None:
         missing = sorted(set(resolved[upper]) - set(resolved[lower]))
         if missing:
             name = f"access.{upper}"
-            raise InvalidScenario(name, missing[0], f"nodes of access.{lower}: {', '.join(map(str, resolved[lower]))}")
+            phrase = f"among the nodes of access.{lower} ({', '.join(map(str, resolved[lower]))})"
+            raise InvalidScenario(
+                name, missing[0], f"nodes of access.{lower}: {', '.join(map(str, resolved[lower]))}", phrase=phrase
+            )
     if not resolved["propose"]:
         allowed = "at least one node, otherwise there would be no blocks"
         sentence = "List at least one node, or there will be no blocks."
@@ -92,7 +95,8 @@ def _get_senders(name: str, key: str, groups: Mapping[str, tuple[Address, ...]])
     try:
         return (decode_address(name),)
     except InvalidAddress:
-        raise InvalidScenario(key, name, SENDERS) from None
+        phrase = "'people', 'members', 'faucet', a node such as 'n03' (its users) or an address cr1…"
+        raise InvalidScenario(key, name, SENDERS, phrase=phrase) from None
 
 
 def build_access(

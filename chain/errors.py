@@ -32,11 +32,20 @@
 """
 
 import copyreg
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple, Self
 
 from chain.wording import MAX_SHOWN as MAX_SHOWN  # noqa: PLC0414 (a released name)
-from chain.wording import end_sentence, name_subject, quote_key, quote_value, state_requirement
+from chain.wording import (
+    SPANS,
+    TYPED_SPANS,
+    end_sentence,
+    explain_span,
+    join_choices,
+    offer_choices,
+    quote_key,
+    quote_value,
+)
 from chain.wording import format_value as format_value  # noqa: PLC0414 (a released name)
 
 
@@ -48,6 +57,12 @@ class Mistake(NamedTuple):
     reason: str
     value: object = ""
     allowed: str = ""
+    phrase: str = ""
+    """What people read in place of ``allowed``."""
+    choices: tuple[str, ...] = ()
+    """The allowed values, if any one of them will do."""
+    is_key: bool = False
+    """Whether ``key`` is spelled as users type it, such as ``drag``. If not, it is a noun, such as ``amount``."""
 
     def __str__(self) -> str:
         return f"{self.key}: {self.reason}" if self.key else self.reason
@@ -57,6 +72,22 @@ class Mistake(NamedTuple):
         label = subject or self.key
         return end_sentence(f"{label}: {self.reason}" if label else self.reason)
 
+    @property
+    def subject(self) -> str:
+        """The key at the beginning of a sentence."""
+        return quote_key(self.key) if self.is_key or not self.key else f"The {self.key}"
+
+    def state_requirement(self, given: str = "", *, is_in_file: bool = False) -> str:
+        """Return the rest of a sentence: ``must be more than 0, not -1.`` ``given`` names the value, if it should."""
+        if self.allowed in (SPANS, TYPED_SPANS):
+            return explain_span(self.value, given, is_in_file=is_in_file)
+        if given and len(self.choices) > 1:
+            return f"can't be {given}. {offer_choices(self.value, self.choices)}"
+        phrase = self.phrase or join_choices(self.choices) or self.allowed
+        if not phrase:
+            return f"can't be {given or 'empty'}. There is nothing to choose from."
+        return f"must be {phrase}, not {given}." if given else end_sentence(f"must be {phrase}")
+
 
 class WrongValue(Mistake):
     """A value that is not allowed. Its reason can enter digests, so its description is built from the other fields."""
@@ -65,9 +96,8 @@ class WrongValue(Mistake):
 
     def describe(self, subject: str = "", *, is_in_file: bool = False) -> str:
         """Say what the value must be."""
-        subject = subject or (quote_key(self.key) if is_in_file else name_subject(self.key))
-        given = quote_value(self.value)
-        return f"{subject} {state_requirement(self.value, self.allowed, given, subject=subject, is_in_file=is_in_file)}"
+        subject = subject or (quote_key(self.key) if is_in_file else self.subject)
+        return f"{subject} {self.state_requirement(quote_value(self.value), is_in_file=is_in_file)}"
 
 
 class KeyMistake(Mistake):
@@ -114,38 +144,79 @@ class ChainroomError(Exception):
 class InvalidInput(ChainroomError):
     """A value that is not allowed. Its ``str`` can enter digests and must not change; display ``describe_error``.
 
-    ``allowed`` completes “The thing must be …”. Where that would not read well, ``sentence`` is displayed instead.
+    People read “The {thing} must be {allowed}, not {value}.” The keywords change only what they read:
+
+    - ``choices`` are offered instead, and ``between`` has the ends of a range. Both give ``allowed`` its default.
+    - ``phrase`` replaces ``allowed``, and ``sentence`` the whole message.
+    - ``is_key`` says that the thing is a key or an option, which takes no article.
     """
 
     sentence = ""
+    is_key = False
+    has_own_message = False
+    """Whether ``str`` is written for people, in place of the descriptions of the mistakes."""
 
-    def __init__(self, thing: str, value: object, allowed: str, *, sentence: str = "") -> None:
+    def __init__(
+        self,
+        thing: str,
+        value: object,
+        allowed: str = "",
+        *,
+        choices: Iterable[str] = (),
+        between: tuple[object, object] | None = None,
+        phrase: str = "",
+        sentence: str = "",
+        is_key: bool | None = None,
+    ) -> None:
+        names = tuple(choices)
+        if between:
+            least, most = between
+            allowed = allowed or f"{least} to {most}"
+            phrase = f"between {least} and {most}"
         self.sentence = sentence
         self.thing = thing
         self.value = value
-        self.allowed = allowed
-        reason = f"'{format_value(value)}' is not allowed; allowed: {allowed}"
+        self.allowed = allowed or ", ".join(names)
+        if is_key is not None:
+            self.is_key = is_key
+        reason = _format_reason(value, self.allowed)
         kind = ExplainedMistake if sentence else WrongValue
-        self._mistakes = [kind(thing, sentence or reason, value, allowed)]
+        self._mistakes = [
+            kind(thing, sentence or reason, value, self.allowed, phrase=phrase, choices=names, is_key=self.is_key)
+        ]
         super().__init__(f"{thing}: {reason}")
 
     @classmethod
     def gather(cls, mistakes: Sequence[Mistake], message: str = "") -> Self:
-        """Return one error for several mistakes, with the attributes of the first."""
-        error = super().gather(mistakes, message)
+        """Return one error for several mistakes, with the attributes of the first. No sentence enters its ``str``."""
+        error = super().gather(mistakes, message or "\n".join(str(_drop_sentence(mistake)) for mistake in mistakes))
+        error.has_own_message = bool(message)
         error.thing = mistakes[0].key
         error.value = mistakes[0].value
         error.allowed = mistakes[0].allowed
         return error
 
+    def shown_as(self, mistake: Mistake) -> Self:
+        """Describe this error by the mistake that has caused it, and return it."""
+        self._mistakes = [mistake]
+        return self
+
+
+def _format_reason(value: object, allowed: str) -> str:
+    return f"'{format_value(value)}' is not allowed; allowed: {allowed}"
+
+
+def _drop_sentence(mistake: Mistake) -> Mistake:
+    if isinstance(mistake, ExplainedMistake):
+        return mistake._replace(reason=_format_reason(mistake.value, mistake.allowed))
+    return mistake
+
 
 def describe_error(error: BaseException) -> str:
     """Return an error's message for people. Use it instead of ``str`` wherever an InvalidInput may be displayed."""
-    if isinstance(error, InvalidInput) and error.sentence:
-        return error.list_mistakes()[0].describe()
-    if isinstance(error, InvalidInput) and str(error) == "\n".join(map(str, error.list_mistakes())):
+    if isinstance(error, InvalidInput) and not error.has_own_message:
         return "\n".join(mistake.describe() for mistake in error.list_mistakes())
-    return str(error)  # it has words of its own
+    return str(error)
 
 
 class InvalidMnemonic(InvalidInput):
@@ -170,6 +241,8 @@ class InvalidScenario(InvalidInput):
     ``thing`` and ``value`` are the key and the value of the first mistake that was found. For an unknown key, they are
     ``"key"`` and that key. For a mistake of syntax, they are the file with the line's number, and that line.
     """
+
+    is_key = True
 
 
 class RuleBroken(ChainroomError):

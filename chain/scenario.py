@@ -158,7 +158,7 @@ def find_kind(table: Mapping[str, Any]) -> Kind:
 
 def load_scenario(text: str, name: str, *, file_name: str = "") -> Scenario:
     """Read a scenario from TOML. Raises InvalidScenario with all mistakes and their lines."""
-    with TomlReader(InvalidScenario, text, f"scenario {name}", shown_name=file_name) as reader:
+    with TomlReader(InvalidScenario, text, f"scenario {name}", shown_name=file_name, layout=Scenario) as reader:
         return _read_table(reader, {"name": name} | reader.parse(), RULES_VERSION)
 
 
@@ -206,7 +206,7 @@ def apply_settings(scenario: Scenario, settings: Iterable[str] | Mapping[str, An
     table = to_table(scenario)
     given = msgspec.to_builtins(settings, enc_hook=_to_plain) if isinstance(settings, Mapping) else {}
     settings = list(settings)
-    with TomlReader(InvalidScenario, "\n".join(settings)) as reader:
+    with TomlReader(InvalidScenario, "\n".join(settings), layout=Scenario) as reader:
         for setting in settings:
             with reader.within():
                 _apply_setting(table, setting, given)
@@ -376,7 +376,8 @@ def _read_consensus(reader: TomlReader, table: dict[str, Any], rules_version: in
         protocol = registry.find_loaded(protocol)
     elif isinstance(protocol, str) and protocol.endswith(".py"):
         allowed = "a protocol's name. Files are loaded only by --protocol, --set or chainroom.load_protocol"
-        raise InvalidScenario("consensus.protocol", protocol, allowed)
+        sentence = "Give a protocol's name here. Files are loaded only by --protocol, --set or chainroom.load_protocol."
+        raise InvalidScenario("consensus.protocol", protocol, allowed, sentence=sentence)
     protocol = reader.convert(protocol, names, "consensus.protocol")
     kind = registry.PROTOCOLS[protocol].parameters
     defaults = read_earlier_defaults(rules_version).get("consensus", {}).get(protocol, {})
@@ -431,9 +432,11 @@ def build(
     """Return a simulation at its start. ``more`` adds genesis balances in units. Raises InvalidScenario."""
     seed = scenario.seed if seed is None else index(seed)
     if not 0 <= seed <= MAX_SEED:
-        raise InvalidScenario("seed", seed, f"0 to {MAX_SEED}")
+        raise InvalidScenario("seed", seed, is_key=False, between=(0, MAX_SEED))
     if not OLDEST_RULES_VERSION <= rules_version <= RULES_VERSION:
-        raise InvalidScenario("rules version", rules_version, f"{OLDEST_RULES_VERSION} to {RULES_VERSION}")
+        raise InvalidScenario(
+            "rules version", rules_version, is_key=False, between=(OLDEST_RULES_VERSION, RULES_VERSION)
+        )
     people_count = scenario.traffic.people + sum(application.people for application in scenario.application)
     spend(KEY_WORK * (scenario.network.nodes + people_count))
     parameters = get_consensus_parameters(scenario, rules_version)

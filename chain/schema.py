@@ -13,6 +13,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from datetime import time
 from decimal import Decimal
+from functools import partial
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -20,7 +21,7 @@ from msgspec import inspect as types
 
 from chain.errors import InvalidInput, InvalidScenario, KeyMistake, Mistake, format_value
 from chain.units import Span, parse_span
-from chain.wording import MAX_LISTED, SPANS, offer_choices, phrase_allowed, quote_value, state_requirement
+from chain.wording import MAX_LISTED, SPANS, join_choices, offer_choices, offer_nearest, phrase_span, quote_value
 
 MISSING = "(missing)"
 MAX_PARTS = 20
@@ -69,10 +70,10 @@ def suggest(value: object, names: list[str]) -> str:
 
 
 def describe(info: types.Type) -> str:
-    """Describe the values that a type allows. ``Meta(description=…)`` replaces the words, as a pattern needs."""
+    """Return ``allowed`` for a type, which can enter digests. ``Meta(description=…)`` replaces the words."""
     match info:
         case types.Metadata():
-            return (info.extra_json_schema or {}).get("description") or describe(info.type)
+            return _get_description(info) or describe(info.type)
         case types.IntType():
             return "a whole number" + _describe_range(info)
         case types.FloatType():
@@ -99,6 +100,48 @@ def describe(info: types.Type) -> str:
     return "a table"
 
 
+def _phrase(info: types.Type, *, is_in_file: bool) -> str:
+    """Return what a type allows as people read it after “must be”. Only files need quotes around their texts."""
+    phrase = partial(_phrase, is_in_file=is_in_file)
+    quotes = " in quotes" if is_in_file else ""
+    match info:
+        case types.Metadata():
+            return _get_description(info) or phrase(info.type)
+        case types.StrType():
+            length = _count_length(info, "character", "characters")
+            pattern = f" that matches {info.pattern}" if info.pattern else ""
+            return f"text{quotes} ({length}){pattern}" if length else f"text{quotes}{pattern}"
+        case types.BytesType():
+            return f"bytes, written as base64{quotes}" + _describe_length(info, "byte", "bytes")
+        case types.LiteralType():
+            return join_choices(_get_names(info))
+        case types.VarTupleType():
+            return f"a list{_describe_length(info, 'entry', 'entries')} in which each entry is {phrase(info.item_type)}"
+        case types.TupleType():
+            return f"a list of {len(info.item_types)}: {'; '.join(map(phrase, info.item_types))}"
+        case types.CustomType() if info.cls is Span:
+            return phrase_span(is_in_file=is_in_file)
+        case types.UnionType():
+            return join_choices(_get_names(info)) or " or ".join(map(phrase, _list_members(info)))
+    return describe(info)
+
+
+def _needs_own_sentence(info: types.Type) -> bool:
+    """Return whether the phrase of a type has so many parts that “, not …” would get lost after it."""
+    match info:
+        case types.Metadata():
+            return bool(_get_description(info)) or _needs_own_sentence(info.type)
+        case types.UnionType():
+            return not _get_names(info) and any(map(_needs_own_sentence, _list_members(info)))
+        case types.StrType():
+            return bool(info.pattern)
+    return isinstance(info, types.BytesType | types.VarTupleType | types.TupleType | types.StructType)
+
+
+def _get_description(info: types.Metadata) -> str:
+    return str((info.extra_json_schema or {}).get("description", ""))
+
+
 def _describe_range(info: types.IntType | types.FloatType) -> str:
     if info.ge is not None and info.le is not None:
         return f" from {info.ge} to {info.le}"
@@ -108,12 +151,17 @@ def _describe_range(info: types.IntType | types.FloatType) -> str:
 
 
 def _describe_length(info: types.StrType | types.BytesType | types.VarTupleType, one: str, many: str) -> str:
+    length = _count_length(info, one, many)
+    return f" with {length}" if length else ""
+
+
+def _count_length(info: types.StrType | types.BytesType | types.VarTupleType, one: str, many: str) -> str:
     if info.max_length is None:
-        return f" with at least {_count(info.min_length, one, many)}" if info.min_length else ""
+        return f"at least {_count(info.min_length, one, many)}" if info.min_length else ""
     longest = _count(info.max_length, one, many)
     if info.min_length == info.max_length:
-        return f" with {longest}"
-    return f" with {info.min_length} to {longest}" if info.min_length else f" with at most {longest}"
+        return longest
+    return f"{info.min_length} to {longest}" if info.min_length else f"at most {longest}"
 
 
 def _count(number: int, one: str, many: str) -> str:
@@ -149,6 +197,18 @@ def _explain_command(value: object, given: str, commands: list[str]) -> str:
     return f"can't be {given or 'empty'}. {offer_choices(value, commands)} {manual}"
 
 
+def _explain_comma(written: str, info: types.Type) -> str:
+    """Say how to write a number that has a decimal comma, if the type then allows it."""
+    if not isinstance(info, types.FloatType) or not re.fullmatch(r"-?[0-9]{1,20},[0-9]{1,20}", written):
+        return ""
+    pointed = written.replace(",", ".")
+    grouped = written.replace(",", "")
+    if re.fullmatch(r"-?[1-9][0-9]{0,2},[0-9]{3}", written):  # the comma may separate thousands
+        readings = [number for number in (grouped, pointed) if _is_in_range(float(number), info)]
+        return f"can't have a comma. Write {join_choices(readings)}." if readings else ""
+    return f"can't have a comma. Use a decimal point: {pointed}." if _is_in_range(float(pointed), info) else ""
+
+
 # Types -----------------------------------------------------------------------------------------------------------
 
 
@@ -176,6 +236,15 @@ def _unwrap(info: types.Type) -> types.Type:
     if isinstance(info, types.UnionType) and len(members := _list_members(info)) == 1:
         return _unwrap(members[0])
     return info
+
+
+def _find_home(name: str, layout: type) -> str:
+    """Return the only table of a layout that has a key, or an empty string."""
+    info = types.type_info(layout)
+    assert isinstance(info, types.StructType)
+    tables = [field for field in info.fields if isinstance(field.type, types.StructType)]
+    homes = [table.encode_name for table in tables if name in _get_names(table.type)]
+    return homes[0] if len(homes) == 1 else ""
 
 
 def _has_length(value: Any, info: types.StrType | types.BytesType | types.VarTupleType) -> bool:
@@ -280,16 +349,27 @@ class Incomplete:
 
 
 class Conversion:
-    """Converts values, and gives each mistake to ``report``. ``spell`` says how the value at a key was written."""
+    """Converts values, and gives each mistake to ``report``. ``spell`` says how the value at a key was written.
+
+    With ``layout``, the type of the whole file, a key in the wrong table is referred to the right one.
+    """
 
     def __init__(
-        self, report: Callable[[Mistake], None], spell: Callable[[str, object], str | None], *, is_in_file: bool = False
+        self,
+        report: Callable[[Mistake], None],
+        spell: Callable[[str, object], str | None],
+        *,
+        is_in_file: bool = False,
+        layout: type | None = None,
     ) -> None:
         self._is_in_file = is_in_file
+        self._layout = layout
         self._report = report
         self._spell = spell
         self.obvious_forms: dict[str, tuple[object, object]] = {}
         """The values that were given as another type, each with what it became, by key."""
+        self.unparsed: dict[str, str] = {}
+        """What was written where a value is UNPARSED, by key."""
 
     def convert(self, value: Any, info: types.Type, key: str) -> Any:
         """Return the typed value at a key. With mistakes, it is FAULTY, or is or contains an Incomplete."""
@@ -326,21 +406,24 @@ class Conversion:
 
     def _refuse(self, value: object, info: types.Type, key: str) -> Any:
         inner = _unwrap(info)
-        allowed = describe(info)
-        if isinstance(inner, types.LiteralType | types.UnionType):
-            allowed += suggest(value, _get_names(inner))
-            if _get_names(inner) and value == UNPARSED:  # probably one of them, without quotes
-                allowed += ", in quotes"
+        choices = _get_names(inner) if isinstance(inner, types.LiteralType | types.UnionType) else []
+        phrase = _phrase(info, is_in_file=self._is_in_file)
+        mistake = KeyMistake(key, "", value, describe(info), phrase, choices=tuple(choices), is_key=True)
+        allowed = mistake.allowed + suggest(value, choices)
+        if choices and value == UNPARSED:  # probably one of them, without quotes
+            allowed += ", in quotes"
         if isinstance(inner, types.VarTupleType) and isinstance(inner.item_type, types.StructType):
             header = re.sub(r"\[\d+\]", "", key)
             allowed += f". Begin each with a line [[{header}]]"
-        self._report(KeyMistake(key, self._explain(value, info, key), value, allowed))
+        self._report(mistake._replace(reason=self._explain(mistake, info), allowed=allowed))
         return FAULTY
 
-    def _explain(self, value: object, info: types.Type, key: str) -> str:
+    def _explain(self, mistake: Mistake, info: types.Type) -> str:
         """Return what is wrong with a value, as the rest of a sentence that begins with its key."""
         inner = _unwrap(info)
-        allowed = describe(info)
+        key = mistake.key
+        value = mistake.value
+        is_span = isinstance(inner, types.CustomType) and inner.cls is Span
         name = key.rpartition(".")[2]
         given = _describe_given(value, self._spell(key, value), info)
         is_tables = isinstance(inner, types.VarTupleType) and isinstance(inner.item_type, types.StructType)
@@ -352,17 +435,20 @@ class Conversion:
             return "is the name of a table. To set the number of nodes, use network.nodes."
         if name == "command" and len(commands := _get_names(inner)) > MAX_LISTED:
             return _explain_command(value, given, commands)
-        if value == UNPARSED and allowed == SPANS:
+        if value == UNPARSED and is_span:
             return f'must be a time with units, in quotes, as in {name} = "15s".'
-        if value is MISSING and allowed == SPANS and self._is_in_file:
+        if value is MISSING and is_span and self._is_in_file:
             return f'is missing. Add a line such as {name} = "3m".'
-        phrase = phrase_allowed(allowed, is_in_file=self._is_in_file)
         if value is MISSING:
-            return f"is missing. Set it to {phrase}"
+            return f"is missing. Set it to {mistake.phrase}"
+        if advice := _explain_comma(self.unparsed.get(key) or spell(value) or "", inner):
+            return advice
         if value == UNPARSED:
             is_choice = isinstance(inner, types.LiteralType)
-            return f"must be {phrase}, in quotes" if is_choice else f"must be {phrase}"
-        return state_requirement(value, allowed, given, is_in_file=self._is_in_file)
+            return f"must be {mistake.phrase}, in quotes" if is_choice else f"must be {mistake.phrase}"
+        if given and _needs_own_sentence(info):
+            return f"can't be {given}. It must be {mistake.phrase}."
+        return mistake.state_requirement(given, is_in_file=self._is_in_file)
 
     def _convert_list(self, values: list[Any] | tuple[Any, ...], infos: list[types.Type], key: str) -> Any:
         items = tuple(self.convert(value, infos[index], join_key(key, index)) for index, value in enumerate(values))
@@ -415,9 +501,18 @@ class Conversion:
                 word = str(name).lower()
                 meant.update(difflib.get_close_matches(word, names, 1))
                 allowed = ", ".join(names) or "no other keys"
-                reason = f"is not a known key. {offer_choices(name, names) if names else 'Remove it.'}"
-                self._report(UnknownKey(join_key(key, name), reason, name, allowed))
+                reason = self._explain_unknown_key(name, names, key)
+                self._report(UnknownKey(join_key(key, name), reason, name, allowed, choices=tuple(names), is_key=True))
         return meant
+
+    def _explain_unknown_key(self, name: object, names: list[str], table_key: str) -> str:
+        is_misspelt = offer_nearest(str(name).lower(), names, 0.7)
+        is_in_list = "[" in table_key  # its entries are about other things than the tables
+        if self._layout and not is_misspelt and not is_in_list and (home := _find_home(str(name), self._layout)):
+            if self._is_in_file:
+                return f"is in the wrong place. It belongs under [{home}]."
+            return f"is not a known key. Did you mean {home}.{name}?"
+        return f"is not a known key. {offer_choices(name, names) if names else 'Remove it.'}"
 
     def _build(self, kind: type[msgspec.Struct], values: dict[str, Any]) -> Any:
         try:
@@ -437,7 +532,7 @@ def _has_mistake(value: object) -> bool:
 def to_culprit(mistake: Mistake) -> Culprit:
     """Return the attributes of an error about a mistake."""
     if isinstance(mistake, UnknownKey):
-        return Culprit("key", mistake.key, mistake.allowed + suggest(mistake.value, mistake.allowed.split(", ")))
+        return Culprit("key", mistake.key, mistake.allowed + suggest(mistake.value, [*mistake.choices]))
     value = str(mistake.value).lower() if isinstance(mistake.value, bool) else mistake.value  # as TOML spells it
     return Culprit(mistake.key, value, mistake.allowed)
 
@@ -460,5 +555,5 @@ def explain(error: msgspec.ValidationError, kind: type, table: Any, prefix: str 
     mistakes: list[Mistake] = []
     Conversion(mistakes.append, lambda _, value: spell(value)).convert(table, types.type_info(kind), prefix)
     if not mistakes:  # an obvious form, which only files may have
-        return InvalidScenario(prefix or kind.__name__, table, f"values of the exact types ({error})")
-    return InvalidScenario(mistakes[0].key, mistakes[0].value, mistakes[0].allowed)
+        return InvalidScenario(prefix or kind.__name__, table, f"values of the exact types ({error})", is_key=False)
+    return InvalidScenario(mistakes[0].key, mistakes[0].value, mistakes[0].allowed).shown_as(mistakes[0])

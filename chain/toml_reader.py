@@ -57,6 +57,7 @@ class TomlReader:
     """Collects the mistakes of a text, and raises them as an ``error_type``. Without a name, it shows no lines.
 
     ``name_key`` says how messages write a key. ``shown_name`` replaces ``file_name`` in them, but not in ``thing``.
+    With ``layout``, the type of the whole text, a key in the wrong table is referred to the right one.
     """
 
     def __init__(
@@ -67,6 +68,7 @@ class TomlReader:
         *,
         name_key: Callable[[str], str] = str,
         shown_name: str = "",
+        layout: type | None = None,
     ) -> None:
         self._shown_name = shown_name or file_name
         self._name_key = name_key
@@ -81,7 +83,7 @@ class TomlReader:
         """What their keys allow."""
         self._first: Culprit | None = None
         """The mistake that gives the error its attributes."""
-        self._conversion = Conversion(self.add, self._spell, is_in_file=bool(file_name))
+        self._conversion = Conversion(self.add, self._spell, is_in_file=bool(file_name), layout=layout)
 
     def __enter__(self) -> Self:
         return self
@@ -144,7 +146,7 @@ class TomlReader:
             for mistake in error.list_mistakes():
                 is_same_key = not mistake.key or f".{key}".endswith(f".{mistake.key}")
                 if is_same_key:
-                    self.add(mistake._replace(key=key))
+                    self.add(mistake._replace(key=key, is_key=True))
                 else:
                     self.add(Mistake(key, mistake.describe(), mistake.value, mistake.allowed))
 
@@ -159,7 +161,7 @@ class TomlReader:
             if self._first is None and isinstance(error, InvalidInput):
                 self._first = Culprit(f"{key}.{error.thing}".strip("."), error.value, error.allowed)
             for mistake in error.list_mistakes():
-                self.add(mistake._replace(key=f"{key}.{mistake.key}".strip(".")))
+                self.add(mistake._replace(key=f"{key}.{mistake.key}".strip("."), is_key=bool(key) or mistake.is_key))
 
     def _limit_work(self) -> None:
         if len(self._mistakes) + len(self._unparsed) >= MAX_MISTAKES:
@@ -240,6 +242,7 @@ class TomlReader:
             self.add(Mistake("", f"This line {_explain_syntax(statement)}"), statement.line)
             return ""
         self._unparsed[statement.key] = statement
+        self._conversion.unparsed[statement.key] = statement.text.partition("=")[2].partition("#")[0].strip()
         self._limit_work()
         return replacement
 

@@ -32,7 +32,6 @@ EXCEPTIONS = {
     "app/course/homework/gradebook.py": "reads the columns of Moodle",
     "app/course/editions/answers.py": "the first edition of the course takes its answers from pages",
     "chain/simulation/history.py": "the digest covers a refusal's rule and message as one text",
-    "chain/wording.py": "reads the phrases in `allowed`, which digests and the public API keep from being reworded",
 }
 
 

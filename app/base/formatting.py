@@ -230,6 +230,8 @@ _PRINTED: Final = re.compile(r"[+−]?(?P<number>[\d.,_ ]+|(?P<tiny>\d(?:\.\d)?e
 class UnclearAmount(InvalidInput):
     """An amount that can be read in two ways. Its message is the question."""
 
+    has_own_message = True
+
     def __init__(self, text: str) -> None:
         whole = text.replace(",", "")
         super().__init__("amount", text, "without a comma before three digits")

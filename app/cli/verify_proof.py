@@ -78,7 +78,7 @@ def _read_block(text: str | None) -> Hash | None:
     except ValueError:
         data = b""
     if len(data) != 32:
-        raise InvalidInput("block", text, "a hash: 64 hexadecimal digits")
+        raise InvalidInput("block", text, "a hash: 64 hexadecimal digits", phrase="a hash of 64 hexadecimal digits")
     return Hash(data)
 
 

@@ -17,6 +17,7 @@ from app.course.measurements import list_measurements
 from app.course.probe import Probe
 from chain.errors import InvalidInput
 from chain.schema import suggest
+from chain.wording import offer_nearest, quote_value
 from chain.work import WORK_PER_S, is_limited, limit_work
 
 Expression = Callable[[Probe], Any]
@@ -78,7 +79,13 @@ def fill_constants(text: str) -> str:
     for field in _FIELD.findall(text):
         parse_condition(field)
         if measured := sorted(list_names(field) - _FUNCTIONS.keys()):
-            raise InvalidInput("name", measured[0], f"numbers, earlier dice in braces, and {', '.join(_FUNCTIONS)}")
+            sentence = (
+                f"The name can't be {quote_value(measured[0]) or 'empty'}. "
+                f"Use numbers, earlier dice in braces, and {', '.join(_FUNCTIONS)}."
+            )
+            raise InvalidInput(
+                "name", measured[0], f"numbers, earlier dice in braces, and {', '.join(_FUNCTIONS)}", sentence=sentence
+            )
     return fill_template(text, cast("Probe", None))
 
 
@@ -131,7 +138,9 @@ def list_names(text: str) -> set[str]:
 def parse_condition(text: str) -> Expression:
     """Return the function that evaluates a text. Raises InvalidInput."""
     if len(text) > MAX_LENGTH:
-        raise InvalidInput("condition", text, f"up to {MAX_LENGTH} characters")
+        raise InvalidInput(
+            "condition", text, f"up to {MAX_LENGTH} characters", phrase=f"up to {MAX_LENGTH} characters long"
+        )
     try:
         return _compile(ast.parse(text.strip(), mode="eval").body)
     except (SyntaxError, ValueError, RecursionError, MemoryError):
@@ -159,7 +168,11 @@ def _compile(node: ast.expr) -> Expression:
             operands = [_compile(operand) for operand in (node.left, *node.comparators)]
             return _apply(lambda *values: all(map(operator.call, comparisons, values, values[1:])), operands)
     allowed = "numbers, texts, measurements, + - * /, comparisons, and, or, not"
-    raise InvalidInput("condition", ast.unparse(node), allowed)
+    sentence = (
+        f"A condition can't contain {quote_value(ast.unparse(node))}. "
+        "It can have numbers, texts, measurements, + - * /, comparisons, 'and', 'or' and 'not'."
+    )
+    raise InvalidInput("condition", ast.unparse(node), allowed, sentence=sentence)
 
 
 def _compile_call(name: str, arguments: list[Expression]) -> Expression:
@@ -170,13 +183,20 @@ def _compile_call(name: str, arguments: list[Expression]) -> Expression:
     measurements = list_measurements()
     if name not in measurements:
         allowed = f"one on the manual's page of measurements{suggest(name, list(measurements))}"
-        raise InvalidInput("measurement", name, allowed)
+        sentence = (
+            f"The measurement can't be {quote_value(name)}. It must be one on the manual's page of measurements. "
+            f"{offer_nearest(name, [*measurements])}"
+        ).rstrip()
+        raise InvalidInput("measurement", name, allowed, sentence=sentence)
     measure = measurements[name]
     try:
         signature(measure).bind(None, *arguments)
     except TypeError:
         parameters = ", ".join(list(signature(measure).parameters)[1:])
-        raise InvalidInput(f"number of arguments of {name}", len(arguments), f"{name}({parameters})") from None
+        sentence = f"The number of arguments of {name} can't be {len(arguments)}. Write {name}({parameters})."
+        raise InvalidInput(
+            f"number of arguments of {name}", len(arguments), f"{name}({parameters})", sentence=sentence
+        ) from None
     return _apply(measure, [lambda probe: probe, *arguments])
 
 

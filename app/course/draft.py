@@ -43,7 +43,11 @@ def write_draft(replay: Replay, name: str) -> str:
     bookmarks = [_clean_bookmark(bookmark) for bookmark in replay.document.bookmarks]
     if not 1 <= len(bookmarks) <= MAX_STEPS:
         allowed = f"1 to {MAX_STEPS}. Choose Bookmark in the menu at the beginning of each step"
-        raise InvalidInput("bookmarks", len(bookmarks), allowed)
+        sentence = (
+            f"A draft needs 1 to {MAX_STEPS} bookmarks, not {len(bookmarks)}. "
+            "Choose Bookmark in the menu at the beginning of each step."
+        )
+        raise InvalidInput("bookmarks", len(bookmarks), allowed, sentence=sentence)
     # A command at a bookmark belongs to the step after it.
     begins = [max(0, bookmark.time_us - 1) for bookmark in bookmarks]
     notes = [f"{(bookmark.time_us - begins[0]) // MINUTE}m {bookmark.note}" for bookmark in bookmarks if bookmark.note]

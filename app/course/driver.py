@@ -166,7 +166,7 @@ class LessonRun:
 
     def _note_choice(self, kind: Kind, sentence: str, question: Question, choice: int) -> None:
         if not 0 <= choice < len(question.answers):
-            raise InvalidInput("answer", choice, f"0 to {len(question.answers) - 1}")
+            raise InvalidInput("answer", choice, between=(0, len(question.answers) - 1))
         if find_first(self.records, kind) is None:  # the first answer counts
             text = sentence.format(answer=question.answers[choice])
             self._record(LessonRecord(self.progress.begin_us, text, kind, choice=choice))

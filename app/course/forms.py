@@ -81,5 +81,5 @@ def write_payment(values: Values) -> str:
     if len(amount.split()) != 1:  # further words would be options of the action
         raise InvalidInput("amount", amount, "a number of coins, such as 2.5")
     if len(recipient.split()) != 1:
-        raise InvalidInput("to", recipient, "one of the names in the list")
+        raise InvalidInput("to", recipient, "one of the names in the list", is_key=True)
     return f"0s pay {amount} to {recipient}"

@@ -42,7 +42,7 @@ def read_defaults(goal: Goal) -> dict[str, object]:
     """Return the parameters that a goal may have, with their defaults. Raises InvalidInput if it doesn't exist."""
     name = goal.get("is", "")
     if not isinstance(name, str) or name not in GOALS:
-        raise InvalidInput("goal.is", name, ", ".join(GOALS))
+        raise InvalidInput("goal.is", name, choices=GOALS, is_key=True)
     parameters = signature(GOALS[name]).parameters.values()
     own = (parameter for parameter in parameters if parameter.kind != parameter.KEYWORD_ONLY)
     return {parameter.name: parameter.default for parameter in own if parameter.default is not parameter.empty}
@@ -53,14 +53,17 @@ def read_parameter(goal: Goal, key: str) -> str | int | Boxes:
     defaults = read_defaults(goal)
     value = goal[key]
     if key not in defaults:
-        raise InvalidInput("key", key, ", ".join(defaults) or "no parameters")
+        raise InvalidInput("key", key, ", ".join(defaults) or "no parameters", choices=defaults)
     kind = type(defaults[key])
     if kind is int and isinstance(value, str) and re.fullmatch(r"-?[0-9]{1,18}", value):
         return int(value)
     if kind is str and isinstance(value, int):
         return str(value)
     if type(value) is not kind:
-        raise InvalidInput(key, value, {int: "a whole number", str: "a text"}.get(kind, "a table of texts"))
+        phrase = {int: "a whole number", str: "text"}.get(kind, "a table of texts")
+        raise InvalidInput(
+            key, value, {int: "a whole number", str: "a text"}.get(kind, "a table of texts"), phrase=phrase, is_key=True
+        )
     return value
 
 

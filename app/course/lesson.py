@@ -114,23 +114,31 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         """Return the key of a choice, or a number. Labels and values name choices, too. Raises InvalidInput."""
         if self.letters:
             if len(text) > self.letters:
-                raise InvalidInput(self.key, text, f"up to {self.letters} characters")
+                raise InvalidInput(
+                    self.key,
+                    text,
+                    f"up to {self.letters} characters",
+                    is_key=True,
+                    phrase=f"up to {self.letters} characters long",
+                )
             return text
         if self.takes_several:
             keys = text.split()
             if not (self.least <= len(keys) == len({*keys} & {*self.choices}) <= self.most):
-                raise InvalidInput(self.key, text, f"{self.least} to {self.most} of {', '.join(self.choices)}")
+                raise InvalidInput(
+                    self.key, text, f"{self.least} to {self.most} of {', '.join(self.choices)}", is_key=True
+                )
             return " ".join(keys)
         if not self.choices:
             if not (re.fullmatch(r"-?[0-9]{1,18}", text.strip()) and self.min <= int(text) <= self.max):
-                raise InvalidInput(self.key, text, f"a whole number from {self.min} to {self.max}")
+                raise InvalidInput(self.key, text, f"a whole number from {self.min} to {self.max}", is_key=True)
             return str(int(text))
         if text in self.choices:
             return text
         for key, name in (*self.labels.items(), *self.meanings.items()):
             if name == text:
                 return key
-        raise InvalidInput(self.key, text, ", ".join(self.choices))
+        raise InvalidInput(self.key, text, is_key=True, choices=self.choices)
 
     def read(self, text: str) -> str:
         """Return what an entry stands for. Raises InvalidInput."""

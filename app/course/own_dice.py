@@ -55,7 +55,8 @@ def roll_die(name: str, die: Die, seed: int, earlier: Mapping[str, str]) -> dict
     count = faces.stop - faces.start if isinstance(faces, range) else len(faces)  # len has 32 bits in a browser
     hands = _list_hands(name)
     if len(hands) > count:
-        raise InvalidInput(name, f"{len(hands)} names", f"at most one for each face: {count}")
+        sentence = f"'{name}' has {len(hands)} names, but can have at most {count}, one for each face."
+        raise InvalidInput(name, f"{len(hands)} names", f"at most one for each face: {count}", sentence=sentence)
     shown: dict[str, str] = {}
     taken: list[int] = []
     for hand in hands:
@@ -78,7 +79,7 @@ def _list_hands(name: str) -> list[str]:
 def _list_faces(die: Die, earlier: Mapping[str, str]) -> Sequence[Face | dict[str, Face]]:
     if isinstance(die, Range):
         if die.max < die.min:
-            raise InvalidInput("max", die.max, f"at least {die.min}")
+            raise InvalidInput("max", die.max, f"at least {die.min}", is_key=True)
         return range(die.min, die.max + 1)
     return die if isinstance(die, tuple) else (fill_constants(substitute(die, earlier)),)
 

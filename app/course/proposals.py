@@ -121,7 +121,7 @@ def read_proposals() -> tuple[Proposal, ...]:
 def draw_proposal(seed: int, number: int) -> Proposal:
     """Return one of a seed's four proposals, from 1, with parties and entries shuffled. Raises InvalidInput."""
     if not 1 <= number <= DATABASES + OTHERS:
-        raise InvalidInput("proposal", number, f"1 to {DATABASES + OTHERS}")
+        raise InvalidInput("proposal", number, between=(1, DATABASES + OTHERS))
     everything = read_proposals()
     shuffled = [everything[index] for index in draw_shuffled(seed, len(everything), "lesson", "proposals")]
     by_cost: dict[int, list[Proposal]] = {}

@@ -90,7 +90,7 @@ def build_set(
 ) -> LessonSet:
     """Return the set of some lessons, files, units or exams. Each lesson is in it once. Raises ChainroomError."""
     if not 0 < len(chosen) <= MAX_NAMES:
-        raise InvalidInput("number of lessons", len(chosen), f"1 to {MAX_NAMES}")
+        raise InvalidInput("number of lessons", len(chosen), between=(1, MAX_NAMES))
     revision = revision or find_present_revision()
     groups = find_groups(revision)
     names = []

@@ -27,6 +27,7 @@ from chain.scenario import apply_settings
 from chain.schema import AlreadyReported, Incomplete, join_key, suggest
 from chain.toml_reader import TomlReader
 from chain.units import parse_span
+from chain.wording import offer_choices, quote_value
 
 COLUMN_BUTTON_LETTERS: Final = 21
 
@@ -122,7 +123,13 @@ def _check_story(reader: TomlReader, lesson: Lesson, story: Story) -> None:
 def _check_run(reader: TomlReader, lesson: Lesson) -> None:
     with reader.at("scenario"):
         if not is_line(lesson.scenario) and lesson.scenario not in list_scenarios():
-            raise InvalidInput("scenario", lesson.scenario, f"{', '.join(list_scenarios())}, or a moment")
+            sentence = (
+                f"The scenario can't be {quote_value(lesson.scenario)}. "
+                f"{offer_choices(lesson.scenario, [*list_scenarios()])} You can also use a moment."
+            )
+            raise InvalidInput(
+                "scenario", lesson.scenario, f"{', '.join(list_scenarios())}, or a moment", sentence=sentence
+            )
     with reader.at("settings"):
         if reader.is_valid("scenario") and not is_line(lesson.scenario):
             apply_settings(read_shipped_scenario(lesson.scenario), lesson.settings)
@@ -147,7 +154,8 @@ def _check_dice(reader: TomlReader, lesson: Lesson) -> Values:
             for placeholder in list_names(name, die):
                 if placeholder in taken or placeholder in shown or not re.fullmatch(r"[a-z_]+", placeholder):
                     allowed = "lower-case letters and underscores, and no name of an input, a command or another die"
-                    raise InvalidInput("name", placeholder, allowed)
+                    sentence = f"The name can't be {quote_value(placeholder) or 'empty'}. It must be {allowed}."
+                    raise InvalidInput("name", placeholder, allowed, sentence=sentence)
             shown |= roll_die(name, die, lesson.seed, shown)
             continue
         raise AlreadyReported
@@ -248,7 +256,7 @@ def _check_figure(reader: TomlReader, step: Step, table: FigureTable, key: str) 
     keys = set(subject.iter_inputs())
     known = [field.key for field in step.input]
     if unknown := sorted(keys.difference(known)):
-        raise InvalidInput("input", unknown[0], ", ".join(known) or "none in this step")
+        raise InvalidInput("input", unknown[0], ", ".join(known) or "none in this step", choices=known)
     return keys
 
 
@@ -270,7 +278,7 @@ def _check_measured(reader: TomlReader, goal: Goal, key: str) -> None:
     with reader.at(f"{key}.page"):
         pages = [playground.key for playground in PLAYGROUNDS]
         if "page" in goal and goal["page"] not in pages:
-            raise InvalidInput("page", goal["page"], ", ".join(pages))
+            raise InvalidInput("page", goal["page"], choices=pages)
 
 
 def _check_length(step: Step, text: str) -> None:

@@ -10,12 +10,12 @@ from app.base.storage.errors import DamagedFile, NewerFile, StorageError
 from app.base.text import clean
 from chain.errors import (
     ChainroomError,
+    InvalidInput,
     KeyMistake,
     RuleBroken,
     WrongValue,
     describe_error,
 )
-from chain.wording import state_requirement
 
 ADVICE: Final[Mapping[str, str]] = MappingProxyType(
     {
@@ -65,7 +65,8 @@ def describe_barred(account_label: str) -> str:
 def explain_mistake(error: ChainroomError, limit: int = 120) -> str:
     """Return an error as text, without file paths and with at most ``limit`` cells of the user's input."""
     first = error.list_mistakes()[0]
-    if isinstance(first, WrongValue) and isinstance(first.value, str) and str(error) == str(first):
+    is_single = isinstance(error, InvalidInput) and not error.has_own_message and len(error.list_mistakes()) == 1
+    if is_single and isinstance(first, WrongValue) and isinstance(first.value, str):
         return first._replace(value=clean(first.value, limit)).describe()
     if isinstance(error, RuleBroken):
         return error.message
@@ -78,5 +79,5 @@ def explain_beside_field(error: ChainroomError) -> str:
     """Return an error for a place where the field's name and its input are already in view."""
     first = error.list_mistakes()[0]
     if isinstance(first, WrongValue | KeyMistake) and first.allowed:
-        return f"It {state_requirement(first.value, first.allowed, '')}"
+        return f"It {first.state_requirement()}"
     return explain_mistake(error)

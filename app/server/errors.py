@@ -22,6 +22,8 @@ from chain.errors import ChainroomError, InvalidAddress, InvalidInput, RuleBroke
 class Refusal(InvalidInput):
     """An input error with a full sentence for the user, for one field of a form."""
 
+    has_own_message = True
+
     def __init__(self, field: str, sentence: str) -> None:
         super().__init__(field, "", "")
         self.args = (sentence,)

@@ -35,7 +35,7 @@ class PublicUrl(NamedTuple):
 
 def read_public_url(text: str) -> PublicUrl:
     """Return the address in a text. Raises InvalidInput."""
-    mistake = InvalidInput("--public-url", text, "an address such as https://school.example/chainroom")
+    mistake = InvalidInput("--public-url", text, "an address such as https://school.example/chainroom", is_key=True)
     try:
         parts = urlsplit(text.strip())
         port = parts.port

@@ -16,6 +16,7 @@ from app.course.students import Student
 from app.web.files import STATIC
 from chain.crypto.hashing import digest
 from chain.errors import InvalidInput
+from chain.wording import quote_value
 
 MAX_SUSPEND_LETTERS: Final = 4096
 """``cmi.suspend_data`` is a CMIString4096."""
@@ -88,10 +89,20 @@ def build_script() -> str:
 def _check(lesson_set: LessonSet) -> None:
     for lesson in lesson_set.lessons:
         if lesson.fingerprint:
-            raise InvalidInput("lesson", lesson.name, "one of the course. For your own, give out links")
+            sentence = (
+                f"The lesson can't be {quote_value(lesson.name) or 'empty'}. "
+                "It must be one of the course. For your own, give out links."
+            )
+            raise InvalidInput(
+                "lesson", lesson.name, "one of the course. For your own, give out links", sentence=sentence
+            )
     if count_longest(lesson_set.lessons) > MAX_SUSPEND_LETTERS:
         allowed = "as many as a platform can keep the progress of. Make several packages, such as one per unit"
-        raise InvalidInput("number of lessons and tasks", len(lesson_set.lessons), allowed)
+        sentence = (
+            f"A platform can't keep the progress of {len(lesson_set.lessons)} lessons with their tasks. "
+            "Make several packages, such as one per unit."
+        )
+        raise InvalidInput("number of lessons and tasks", len(lesson_set.lessons), allowed, sentence=sentence)
 
 
 def _write_title(lesson_set: LessonSet) -> str:

@@ -22,6 +22,7 @@ from chain.simulation.facts import find_rivals
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import DAY, NEVER, TimeUs
+from chain.wording import offer_nearest, quote_value
 
 NOTHING: Final = "there were no such events in the window"
 SPANS_US: Final = {"now": DAY, "1d": DAY, "1y": 365 * DAY, "run": NEVER}
@@ -70,7 +71,9 @@ def find_metrics(names: Iterable[str] = ()) -> dict[str, Metric]:
     for name in names:
         if not name or name.lower() not in keys:
             suggestion = suggest(name.lower(), list(metrics))
-            raise InvalidInput("metric", name, f"the name of a metric, such as price{suggestion}")
+            advice = offer_nearest(name.lower(), [*metrics]) or "Use a name such as price."
+            sentence = f"There is no metric {quote_value(name)}. {advice}"
+            raise InvalidInput("metric", name, f"the name of a metric, such as price{suggestion}", sentence=sentence)
         key = keys[name.lower()]
         chosen[key] = metrics[key]
     return chosen or metrics

@@ -52,7 +52,9 @@ class Timed(msgspec.Struct, frozen=True):
         for name in self.spans:
             span_us = getattr(self, name)
             if not MILLISECOND <= span_us <= 366 * DAY and (span_us or name not in self.automatic):
-                raise InvalidScenario(f"consensus.{name}", str(getattr(self, name)), '"1ms" to "366d"')
+                raise InvalidScenario(
+                    f"consensus.{name}", str(getattr(self, name)), '"1ms" to "366d"', between=("1ms", "366d")
+                )
 
 
 class Finality(Enum):

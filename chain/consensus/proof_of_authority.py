@@ -91,7 +91,7 @@ class ProofOfAuthorityParameters(Timed, frozen=True, forbid_unknown_fields=True)
         """Check the parameters. Raises InvalidScenario naming the key."""
         super().__post_init__()
         if not 0 <= self.wiggle <= DAY:
-            raise InvalidScenario("consensus.wiggle", str(self.wiggle), '"0s" to "1d"')
+            raise InvalidScenario("consensus.wiggle", str(self.wiggle), '"0s" to "1d"', between=("0s", "1d"))
 
 
 class CliqueSeal(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields=True):

@@ -67,7 +67,12 @@ class ProofOfWorkParameters(Timed, frozen=True, forbid_unknown_fields=True):
         """Check the parameters. Raises InvalidScenario naming the key."""
         super().__post_init__()
         if self.retarget_window in (1, 2):  # the measured time spans window - 1 intervals, too few for an equilibrium
-            raise InvalidScenario("consensus.retarget_window", self.retarget_window, "0 (never), or 3 to 1000000")
+            raise InvalidScenario(
+                "consensus.retarget_window",
+                self.retarget_window,
+                "0 (never), or 3 to 1000000",
+                phrase="0 (never) or between 3 and 1000000",
+            )
 
 
 class WorkSeal(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields=True):

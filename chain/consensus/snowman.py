@@ -94,7 +94,8 @@ class SnowmanParameters(Timed, frozen=True, forbid_unknown_fields=True):
         super().__post_init__()
         if not self.sample_size < 2 * self.alpha <= 2 * self.sample_size:
             allowed = f"more than half of sample_size, which is {self.sample_size}, and not more than all"
-            raise InvalidScenario("consensus.alpha", self.alpha, allowed)
+            phrase = f"between {self.sample_size // 2 + 1} and {self.sample_size} (a majority of sample_size)"
+            raise InvalidScenario("consensus.alpha", self.alpha, allowed, phrase=phrase)
 
 
 # Blocks --------------------------------------------------------------------------------------------------------------

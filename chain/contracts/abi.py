@@ -187,8 +187,10 @@ class Abi:
         found = [function for function in self.functions if name == function.name]
         found = found or [function for function in self.functions if name == function.signature]
         if len(found) != 1:
-            known = ", ".join(function.signature for function in self.functions) or "no functions"
-            raise InvalidInput("function", name, f"one of {known}")
+            known = [function.signature for function in self.functions]
+            allowed = f"one of {', '.join(known) or 'no functions'}"
+            sentence = "" if known else "The contract has no functions."
+            raise InvalidInput("function", name, allowed, choices=known, sentence=sentence)
         return found[0]
 
     def find_function(self, data: bytes) -> Function | None:
@@ -259,7 +261,8 @@ def encode_arguments(parameters: tuple[Parameter, ...], values: Sequence[Any]) -
             encode_value(parameter.type, value)
         except InvalidInput as error:
             name = parameter.name or f"number {index + 1}"
-            raise InvalidInput(f"argument {name}, {error.thing}", error.value, error.allowed) from None
+            named = InvalidInput(f"argument {name}, {error.thing}", error.value, error.allowed)
+            raise named.shown_as(error.list_mistakes()[0]._replace(key=named.thing)) from None
     return encode_value(_get_row(parameters), list(values))
 
 

@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from decimal import Decimal, InvalidOperation, localcontext
 from typing import Any, Final
 
-from chain.errors import InvalidEncoding, InvalidInput
+from chain.errors import InvalidEncoding, InvalidInput, format_value
 
 WORD_BYTES: Final = 32
 MAX_DEPTH: Final = 16
@@ -213,7 +213,7 @@ def _encode_elementary(kind: Elementary, value: Any) -> bytes:
     number = _read_number(kind, value)
     (low, high) = get_bounds(kind)
     if not low <= number <= high:
-        raise InvalidInput(f"value of type {kind}", value, f"{low} to {high}")
+        raise InvalidInput(f"value of type {kind}", value, between=(low, high))
     return (number % (1 << 256)).to_bytes(WORD_BYTES)
 
 
@@ -310,7 +310,8 @@ class _Decoder:
 
 
 def _refuse(found: object, allowed: str) -> InvalidEncoding:
-    return InvalidEncoding("ABI encoding", found, allowed)
+    sentence = f"The ABI encoding is invalid: expected {allowed}, but found {format_value(found)}."
+    return InvalidEncoding("ABI encoding", found, allowed, sentence=sentence)
 
 
 def decode_value(kind: AbiType, data: bytes) -> Any:

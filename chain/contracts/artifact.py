@@ -46,6 +46,7 @@ from chain.contracts.source_map import (
     read_number,
 )
 from chain.errors import InvalidInput
+from chain.wording import offer_choices
 
 MAX_ARTIFACT_BYTES: Final = compiler_output.MAX_ARTIFACT_BYTES
 """Maximum size of a file with one contract."""
@@ -204,6 +205,18 @@ def find_artifact(artifacts: Iterable[Artifact], code: bytes, creates: bool = Fa
     return max((artifact for artifact in artifacts if artifact.is_code(code, creates)), key=rank, default=None)
 
 
+def _refuse_choice(name: str, found: list[str]) -> InvalidInput:
+    value = name or f"{len(found)} contracts"
+    if not found:
+        sentence = (
+            "This file contains no contract. It needs an ABI and bytecode, "
+            "as Vyper, solc, Hardhat, Foundry, Truffle or Remix write them."
+        )
+        return InvalidInput("contract", value, _NOT_FOUND, sentence=sentence)
+    sentence = "" if name else f"This file contains {len(found)} contracts. {offer_choices('', found)}"
+    return InvalidInput("contract", value, f"one of {', '.join(found)}", choices=found, sentence=sentence)
+
+
 def read_artifact(
     data: bytes | Mapping[str, Any], name: str = "", source: str = "", files: Mapping[int, SourceFile] | None = None
 ) -> Artifact:
@@ -216,12 +229,13 @@ def read_artifact(
     found = dict(find_contracts(document))
     chosen = [key for key in found if name in ("", key, key.rpartition(":")[2])]
     if len(chosen) != 1:
-        raise InvalidInput(
-            "contract", name or f"{len(found)} contracts", f"one of {', '.join(found)}" if found else _NOT_FOUND
-        )
+        raise _refuse_choice(name, [*found])
     artifact = _read_contract(_open_project(document, files), chosen[0], found[chosen[0]], source)
     if len(artifact.bytecode) > MAX_INITCODE_BYTES:
-        raise InvalidInput("bytecode", f"{len(artifact.bytecode)} bytes", f"at most {MAX_INITCODE_BYTES} bytes")
+        sentence = f"The bytecode must be at most {MAX_INITCODE_BYTES} bytes, not {len(artifact.bytecode)}."
+        raise InvalidInput(
+            "bytecode", f"{len(artifact.bytecode)} bytes", f"at most {MAX_INITCODE_BYTES} bytes", sentence=sentence
+        )
     return artifact
 
 

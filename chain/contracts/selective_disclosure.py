@@ -107,9 +107,12 @@ def build_credential(claims: Mapping[str, str], seed: Secret[bytes]) -> Credenti
     Raises InvalidInput for no or too many claims, names or values that are too long, or a seed of the wrong size.
     """
     if len(seed.reveal()) != SEED_BYTES:
-        raise InvalidInput("seed of the credential", f"{len(seed.reveal())} bytes", f"{SEED_BYTES} random bytes")
+        sentence = f"The seed of the credential must be {SEED_BYTES} random bytes, not {len(seed.reveal())}."
+        raise InvalidInput(
+            "seed of the credential", f"{len(seed.reveal())} bytes", f"{SEED_BYTES} random bytes", sentence=sentence
+        )
     if not 0 < len(claims) <= MAX_CLAIMS:
-        raise InvalidInput("number of claims", len(claims), f"1 to {MAX_CLAIMS}")
+        raise InvalidInput("number of claims", len(claims), between=(1, MAX_CLAIMS))
     for name, value in claims.items():
         _check_text("name of a claim", name, 1, MAX_NAME_BYTES)
         _check_text("value of a claim", value, 0, MAX_VALUE_BYTES)
@@ -128,7 +131,7 @@ def build_presentation(
     """
     chosen = sorted(dict.fromkeys(names))
     if not 0 < len(chosen) <= MAX_SHOWN:
-        raise InvalidInput("number of claims to show", len(chosen), f"1 to {MAX_SHOWN}")
+        raise InvalidInput("number of claims to show", len(chosen), between=(1, MAX_SHOWN))
     _check_text("challenge", challenge, 1, MAX_CHALLENGE_BYTES)
     shown = tuple(_show_claim(credential, name) for name in chosen)
     unsigned = CredentialPresentation(number, shown, challenge, get_public_key(key.reveal()))
@@ -193,7 +196,10 @@ def read_credential(data: bytes) -> Credential:
     credential = _read(Credential, data)
     size = len(credential.claims)
     if not 0 < size <= MAX_CLAIMS or size & (size - 1) or any(len(c.salt) != SALT_BYTES for c in credential.claims):
-        raise InvalidEncoding("credential", f"{size} claims", "a power of two of claims, each with 32 bytes of salt")
+        sentence = f"The credential has {size} claims. It needs a power of two, each with 32 bytes of salt."
+        raise InvalidEncoding(
+            "credential", f"{size} claims", "a power of two of claims, each with 32 bytes of salt", sentence=sentence
+        )
     return credential
 
 
@@ -214,7 +220,7 @@ def _read(kind: type[T], data: bytes) -> T:
 def _show_claim(credential: Credential, name: str) -> ShownClaim:
     found = [indices for indices, claim in enumerate(credential.claims) if claim.name == name]
     if not name or not found:
-        raise InvalidInput("claim", name, f"one of {', '.join(credential.names)}")
+        raise InvalidInput("claim", name, f"one of {', '.join(credential.names)}", choices=credential.names)
     index = found[0]
     levels = compute_levels(credential.claims)[:-1]
     path = tuple(level[(index >> height) ^ 1] for height, level in enumerate(levels))
@@ -235,4 +241,5 @@ def _check_text(thing: str, text: str, least: int, most: int) -> None:
     except UnicodeEncodeError as error:
         raise InvalidInput(thing, f"U+{ord(text[error.start]):04X}", "Unicode characters") from None
     if not least <= size <= most:
-        raise InvalidInput(thing, text, f"{least} to {most} bytes, this has {size}")
+        sentence = f"The {thing} must be {least} to {most} bytes long, not {size}."
+        raise InvalidInput(thing, text, f"{least} to {most} bytes, this has {size}", sentence=sentence)

@@ -65,7 +65,7 @@ def compute_root(leaves: Sequence[bytes]) -> Hash:
 def build_proof(leaves: Sequence[bytes], index: int) -> MerkleProof:
     """Return a proof that ``leaves[index]`` is in the tree. Raises InvalidInput for an invalid index."""
     if not 0 <= index < len(leaves):
-        raise InvalidInput("leaf index", index, f"0 to {len(leaves) - 1}")
+        raise InvalidInput("leaf index", index, between=(0, len(leaves) - 1))
     path = []
     position = index
     for level in compute_levels(leaves)[:-1]:

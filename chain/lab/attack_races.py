@@ -65,7 +65,8 @@ def check_double_spend(races: int, share: float, confirmations: int) -> None:
     _check_between("share of the hash rate", share, 0, 0.99)
     if abs(share - 0.5) < LONGEST_RACE:
         allowed = f"under {0.5 - LONGEST_RACE:g} or over {0.5 + LONGEST_RACE:g}: close to 0.5, a race may never end"
-        raise InvalidInput("share of the hash rate", share, allowed)
+        phrase = f"under {0.5 - LONGEST_RACE:g} or over {0.5 + LONGEST_RACE:g} (close to 0.5, a race may never end)"
+        raise InvalidInput("share of the hash rate", share, allowed, phrase=phrase)
     _check_between("confirmations", confirmations, 0, MAX_CONFIRMATIONS)
     _check_between("attempts", races, 1, MAX_SAMPLES)
 
@@ -118,7 +119,12 @@ def run_double_spends(seed: int, races: int, share: float, confirmations: int, l
 
 def _check_between(thing: str, value: float, least: float, most: float) -> None:
     if not least <= value <= most:
-        raise InvalidInput(thing, value, f"{least:g} to {most:,}".replace(",", " "))
+        raise InvalidInput(
+            thing,
+            value,
+            f"{least:g} to {most:,}".replace(",", " "),
+            between=(f"{least:g}", f"{most:,}".replace(",", " ")),
+        )
 
 
 class Rewards(NamedTuple):

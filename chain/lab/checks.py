@@ -117,7 +117,10 @@ class Check:
     def __post_init__(self) -> None:
         for tolerance in self.tolerance, self.quick_tolerance or 0:
             if not 0 <= tolerance < 1:
-                raise InvalidInput("tolerance", tolerance, "0 to less than 1, so that measuring nothing fails")
+                phrase = "at least 0 and less than 1 (so that measuring nothing fails)"
+                raise InvalidInput(
+                    "tolerance", tolerance, "0 to less than 1, so that measuring nothing fails", phrase=phrase
+                )
 
 
 def compute_row(check: Check, bench: CheckContext) -> dict[str, Any]:

@@ -97,8 +97,12 @@ class Comparison:
         except InvalidProtocol:
             raise
         except ChainroomError as error:
+            sentence = f"{self.protocol} can't run here: {describe_error(error)}"
             raise InvalidScenario(
-                "consensus.protocol", self.protocol, f"a protocol that runs here ({describe_error(error)})"
+                "consensus.protocol",
+                self.protocol,
+                f"a protocol that runs here ({describe_error(error)})",
+                sentence=sentence,
             ) from None
         return self.is_done
 
@@ -121,17 +125,16 @@ class Comparison:
         try:
             return build(apply_settings(self.scenario, [f"consensus.protocol={protocol}"]), self.seed)
         except InvalidScenario as error:
-            raise InvalidScenario(f"{error.thing} under {protocol}", error.value, error.allowed) from None
+            first = error.list_mistakes()[0]
+            named = InvalidScenario(f"{error.thing} under {protocol}", error.value, error.allowed)
+            raise named.shown_as(first._replace(key=f"{first.key} under {protocol}")) from None
 
 
 def describe_refusals(simulation: Simulation) -> list[str]:
     """Return a sentence for each event of its scenario that a run has refused."""
     protocol = simulation.world.consensus.name
     refused = (record for record in simulation.history.records if record.kind == "refused-command")
-    return [
-        f"the event at {Span(record.time_us)} was skipped under {protocol} because {record.reason}"
-        for record in refused
-    ]
+    return [f"the event at {Span(record.time_us)} was skipped under {protocol}: {record.reason}" for record in refused]
 
 
 def check_protocols(protocols: Sequence[str]) -> None:
@@ -139,7 +142,7 @@ def check_protocols(protocols: Sequence[str]) -> None:
     known = list(registry.PROTOCOLS)
     for protocol in protocols:
         if protocol not in known:
-            raise InvalidInput("protocol", protocol, f"one of {', '.join(known)}")
+            raise InvalidInput("protocol", protocol, f"one of {', '.join(known)}", choices=known)
         if protocols.count(protocol) > 1:
             sentence = f"The protocol {protocol} is listed twice. List each protocol only once."
             raise InvalidInput("protocol", protocol, "each protocol once", sentence=sentence)

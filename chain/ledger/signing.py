@@ -55,7 +55,8 @@ def join_signatures(transaction: Transaction, signatures: Iterable[KeySignature]
     """
     policy = transaction.authority
     if not isinstance(policy, Policy):
-        raise InvalidInput("authority", "one key", "a policy, whose signatures have parts")
+        sentence = "The account has a single key. Only the signatures of a policy have parts."
+        raise InvalidInput("authority", "one key", "a policy, whose signatures have parts", sentence=sentence)
     return SignedTransaction(transaction, tuple(sorted(dict(signatures).items())[: policy.threshold]))
 
 

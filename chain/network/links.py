@@ -307,9 +307,9 @@ class Links:
     def _check_links(self, links: list[int]) -> None:
         for link in links:
             if not 0 <= link < len(self.topology.links):
-                raise InvalidInput("link", link, f"0 to {len(self.topology.links) - 1}")
+                raise InvalidInput("link", link, between=(0, len(self.topology.links) - 1))
 
     def _check_nodes(self, nodes: list[int]) -> None:
         for node in nodes:
             if not 0 <= node < self.topology.nodes:
-                raise InvalidInput("node", node, f"0 to {self.topology.nodes - 1}")
+                raise InvalidInput("node", node, between=(0, self.topology.nodes - 1))

@@ -1,6 +1,6 @@
 """Parameters of a network: the ``[network]`` table of a scenario. This module does not import numpy."""
 
-from typing import Final, Literal
+from typing import Any, Final, Literal
 
 import msgspec
 
@@ -49,18 +49,18 @@ class NetworkParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True,
 
     def __post_init__(self) -> None:
         """Check the parameters. Raises InvalidScenario naming the key."""
-        rules = {
-            "nodes": (1 <= self.nodes <= MAX_NODES, f"1 to {MAX_NODES}"),
-            "year": (self.year in YEARS, ", ".join(map(str, YEARS))),
-            "shares": (self.shares in SHARES, ", ".join(SHARES)),
-            "degrees": (self.degrees in ("", *OUT_DEGREES), ", ".join(OUT_DEGREES)),
-            "regions": (all(name in REGIONS for name in self.regions), ", ".join(REGIONS)),
-            "delay_us": (1 <= self.delay_us <= MAX_DELAY_US, f"1 to {MAX_DELAY_US}"),
-            "block_bytes": (0 <= self.block_bytes <= 10**10, "0 to 10000000000"),
-            "rewire_per_mille": (0 <= self.rewire_per_mille <= 1000, "0 to 1000"),
+        rules: dict[str, tuple[bool, dict[str, Any]]] = {
+            "nodes": (1 <= self.nodes <= MAX_NODES, {"between": (1, MAX_NODES)}),
+            "year": (self.year in YEARS, {"choices": map(str, YEARS)}),
+            "shares": (self.shares in SHARES, {"choices": SHARES}),
+            "degrees": (self.degrees in ("", *OUT_DEGREES), {"choices": OUT_DEGREES}),
+            "regions": (all(name in REGIONS for name in self.regions), {"choices": REGIONS}),
+            "delay_us": (1 <= self.delay_us <= MAX_DELAY_US, {"between": (1, MAX_DELAY_US)}),
+            "block_bytes": (0 <= self.block_bytes <= 10**10, {"between": (0, 10**10)}),
+            "rewire_per_mille": (0 <= self.rewire_per_mille <= 1000, {"between": (0, 1000)}),
         }
         errors = [
-            InvalidScenario(f"network.{key}", getattr(self, key), allowed)
+            InvalidScenario(f"network.{key}", getattr(self, key), **allowed)
             for key, (fits, allowed) in rules.items()
             if not fits
         ]
@@ -74,10 +74,13 @@ class NetworkParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True,
         if self.topology == "complete":
             _check("nodes", nodes, nodes <= MAX_COMPLETE, f"at most {MAX_COMPLETE} in a complete topology")
         elif self.topology == "random" and not self.degrees:
-            _check("degree", degree, 1 <= degree <= MAX_DEGREE, f"1 to {MAX_DEGREE}")
+            if not 1 <= degree <= MAX_DEGREE:
+                raise InvalidScenario("network.degree", degree, between=(1, MAX_DEGREE))
         elif self.topology == "regular":
             fits = 2 <= degree < nodes and degree * nodes % 2 == 0
-            _check("degree", degree, fits, f"2 to {nodes - 1} with {nodes} nodes, and nodes × degree must be even")
+            allowed = f"2 to {nodes - 1} with {nodes} nodes, and nodes × degree must be even"
+            number = "an even number" if nodes % 2 else "a number"
+            _check("degree", degree, fits, allowed, phrase=f"{number} from 2 to {nodes - 1} with {nodes} nodes")
         elif self.topology == "small-world":
             fits = 2 <= degree < nodes and degree % 2 == 0
             _check("degree", degree, fits, f"an even number from 2 to {nodes - 1} with {nodes} nodes")
@@ -85,9 +88,9 @@ class NetworkParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True,
             _check_edges(nodes, self.edges)
 
 
-def _check(key: str, value: object, fits: bool, allowed: str) -> None:
+def _check(key: str, value: object, fits: bool, allowed: str, phrase: str = "") -> None:
     if not fits:
-        raise InvalidScenario(f"network.{key}", value, allowed)
+        raise InvalidScenario(f"network.{key}", value, allowed, phrase=phrase)
 
 
 def _check_edges(nodes: int, edges: tuple[tuple[int, int], ...]) -> None:

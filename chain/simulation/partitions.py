@@ -82,4 +82,7 @@ def check_groups(world: World, groups: Groups) -> None:
     """Raise InvalidInput unless the groups name existing nodes, each at most once."""
     named = [node for group in groups for node in group]
     if not named or len(set(named)) < len(named) or not all(0 <= node < world.node_count for node in named):
-        raise InvalidInput("partition", groups, f"groups of nodes from 0 to {world.node_count - 1}, each once")
+        phrase = f"groups of nodes from 0 to {world.node_count - 1} (each node once)"
+        raise InvalidInput(
+            "partition", groups, f"groups of nodes from 0 to {world.node_count - 1}, each once", phrase=phrase
+        )

@@ -65,7 +65,7 @@ def build_rows(world: World, table: str) -> list[dict[str, Any]]:
             for node, us in enumerate(record.arrival_us.tolist())
             if us <= world.now_us
         ]
-    raise InvalidInput("table", table, "blocks, transactions, arrivals")
+    raise InvalidInput("table", table, "blocks, transactions, arrivals", choices=("blocks", "transactions", "arrivals"))
 
 
 def describe_transaction(signed: SignedTransaction) -> dict[str, str]:

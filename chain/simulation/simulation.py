@@ -106,7 +106,8 @@ class Simulation:
         """
         if type(time_us) is int and max_events is None and not 0 < self.now_us <= time_us and _is_unlikely(time_us):
             allowed = f'a text such as "1h" (in microseconds, this is only {time_us / MILLISECOND:g} ms)'
-            raise InvalidInput("time", time_us, allowed)
+            phrase = f"text such as '1h' (in microseconds, this is only {time_us / MILLISECOND:g} ms)"
+            raise InvalidInput("time", time_us, allowed, phrase=phrase)
         time_us = parse_span(time_us)
         kernel = self.world.kernel
         last_step = sys.maxsize if max_events is None else kernel.steps + max_events

@@ -218,7 +218,10 @@ class StoredCopy:
         """
         rules = self.world.consensus.rules
         if not isinstance(rules, CliqueRules):
-            raise InvalidInput("protocol", self.world.consensus.name, "Clique, whose blocks can be signed again")
+            phrase = "Clique (whose blocks can be signed again)"
+            raise InvalidInput(
+                "protocol", self.world.consensus.name, "Clique, whose blocks can be signed again", phrase=phrase
+            )
         self.get_opinion(position)
         snapshot = self._get_states(position)[0].snapshot
         able = [signer for signer in snapshot.get_able() if signer in signers]
@@ -301,7 +304,7 @@ def _edit_transaction(signed: SignedTransaction, name: str, text: str, coin_deci
     transaction = signed.transaction
     action = signed.transaction.action
     if name not in get_parts(signed):
-        raise InvalidInput("part of the transaction", name, ", ".join(get_parts(signed)))
+        raise InvalidInput("part of the transaction", name, choices=get_parts(signed))
     kind: Any
     if name == "signature":
         kind = bytes if isinstance(signed.signature, bytes) else tuple[KeySignature, ...]

@@ -106,7 +106,8 @@ def _decode(clean: str, typed_length: int) -> Address:
 def _decode_ethereum_address(digits: str) -> Address:
     if len(digits) != 2 * ADDRESS_BYTES or not all(digit in hexdigits for digit in digits):
         allowed = f"{ETHEREUM_PREFIX} and {2 * ADDRESS_BYTES} digits from 0 to f"
-        raise InvalidAddress("address", f"{len(digits)} characters after {ETHEREUM_PREFIX}", allowed)
+        sentence = f"The address must be {allowed}, not {len(digits)} characters after {ETHEREUM_PREFIX}."
+        raise InvalidAddress("address", f"{len(digits)} characters after {ETHEREUM_PREFIX}", allowed, sentence=sentence)
     address = Address(bytes.fromhex(digits))
     if digits not in (digits.lower(), digits.upper(), encode_ethereum_address(address)[len(ETHEREUM_PREFIX) :]):
         sentence = "This address may have a typo: its capital letters don't match its EIP-55 checksum."

@@ -11,6 +11,7 @@ from functools import reduce
 from typing import Final
 
 from chain.errors import InvalidAddress, InvalidInput
+from chain.wording import quote_value
 
 CHARSET: Final = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
 """The character of each 5-bit value."""
@@ -73,7 +74,8 @@ def check_data(prefix: str, data: str) -> list[int]:
     first = len(prefix) + len(SEPARATOR) + 1
     for position, character in enumerate(data, first):
         if character not in CHARSET:
-            raise InvalidAddress(f"character {position}", character, f"one of {CHARSET}")
+            sentence = f"Character {position} must be one of {CHARSET}, not {quote_value(character)}."
+            raise InvalidAddress(f"character {position}", character, f"one of {CHARSET}", sentence=sentence)
     values = [CHARSET.index(character) for character in data]
     residue = compute_residue(prefix, values)
     if residue == BECH32_RESIDUE:
@@ -142,5 +144,6 @@ def join_bytes(values: Sequence[int]) -> bytes:
         number = number << 5 | value
     length, padding = divmod(len(values) * 5, 8)
     if padding >= 5 or number & ((1 << padding) - 1):
-        raise InvalidAddress("padding", f"{padding} bits left over", "fewer than 5, all zero")
+        sentence = f"The padding has {padding} bits left over. There must be fewer than 5, and all must be zero."
+        raise InvalidAddress("padding", f"{padding} bits left over", "fewer than 5, all zero", sentence=sentence)
     return (number >> padding).to_bytes(length)

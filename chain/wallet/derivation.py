@@ -28,6 +28,7 @@ from chain.errors import InvalidInput
 from chain.units import Address
 from chain.wallet.address import compute_address
 from chain.wallet.secret import Secret
+from chain.wording import quote_value
 
 HARDENED: Final = 1 << 31
 MAX_DEPTH: Final = 255
@@ -88,11 +89,15 @@ def get_path(account: int, preset: str = DEFAULT_PRESET) -> str:
     """
     pattern = preset.strip() if preset.strip().startswith("m") and preset not in PRESETS else PRESETS.get(preset)
     if pattern is None:
-        raise InvalidInput("derivation preset", preset, ", ".join(PRESETS) + f", or a path: {_ALLOWED_PATH}")
+        phrase = f"{', '.join(PRESETS)} or a path such as m/44'/1'/0'/0'"
+        raise InvalidInput(
+            "derivation preset", preset, ", ".join(PRESETS) + f", or a path: {_ALLOWED_PATH}", phrase=phrase
+        )
     if not 0 <= account < HARDENED:
         raise InvalidInput("account number", account, "0 to 2**31 - 1")
     if account and _ACCOUNT not in pattern:
-        raise InvalidInput("account number", account, f"0: the path {pattern} leads to one account")
+        sentence = f"The account number must be 0, not {account}: the path {pattern} leads to one account."
+        raise InvalidInput("account number", account, f"0: the path {pattern} leads to one account", sentence=sentence)
     path = pattern.replace(_ACCOUNT, str(account))
     check_path(path)
     return path
@@ -117,7 +122,8 @@ def parse_path(path: str) -> tuple[int, ...]:
     marked = re.sub(r"\d(?=/|$)", r"\g<0>'", path) if is_ethereum_path(path) else path
     root, *levels = marked.strip().split("/")
     if root != "m" or len(levels) > MAX_DEPTH:
-        raise InvalidInput("derivation path", path, _ALLOWED_PATH + f", at most {MAX_DEPTH} levels")
+        phrase = f"like m/44'/1'/0'/0' (m, then /index' for each of up to {MAX_DEPTH} levels)"
+        raise InvalidInput("derivation path", path, _ALLOWED_PATH + f", at most {MAX_DEPTH} levels", phrase=phrase)
     return tuple(_parse_level(number, level) for number, level in enumerate(levels, 1))
 
 
@@ -125,9 +131,13 @@ def _parse_level(number: int, level: str) -> int:
     thing = f"derivation path level {number}"
     digits = level.rstrip("'hH")
     if not (digits.isascii() and digits.isdecimal()) or len(level) - len(digits) > 1:
-        raise InvalidInput(thing, level, _ALLOWED_PATH)
+        sentence = f"The {thing} can't be {quote_value(level) or 'empty'}. A path must be {_ALLOWED_PATH}."
+        raise InvalidInput(thing, level, _ALLOWED_PATH, sentence=sentence)
     if digits == level:
-        raise InvalidInput(thing, level, f"{level}', since Ed25519 has hardened keys only")
+        sentence = (
+            f"The {thing} can't be {quote_value(level)}. It must be {level}', since Ed25519 has hardened keys only."
+        )
+        raise InvalidInput(thing, level, f"{level}', since Ed25519 has hardened keys only", sentence=sentence)
     if len(digits) > 10 or int(digits) >= HARDENED:
         raise InvalidInput(thing, level, f"an index from 0 to {HARDENED - 1}")
     return int(digits)

@@ -25,6 +25,7 @@ from chain.errors import InvalidInput
 from chain.units import Address
 from chain.wallet.address import compute_address, decode_address, encode_address
 from chain.wallet.secret import Secret
+from chain.wording import quote_value
 
 MESSAGE_DOMAIN: Final = "signed-message"
 
@@ -118,13 +119,19 @@ def parse_armour(armour: str) -> SignedMessage:
     for name, line in zip(_FIELDS, lines[-4:-1], strict=True):
         found, _, value = line.partition(":")
         if found.strip() != name:
-            raise InvalidInput("signed message", line, f"the line {name}: …")
+            sentence = (
+                f"The signed message needs a line '{name}: …' in place of {quote_value(line) or 'an empty line'}."
+            )
+            raise InvalidInput("signed message", line, f"the line {name}: …", sentence=sentence)
         values.append(value.strip())
     address = decode_address(values[0])
     text = "\n".join(line[2:] if line.startswith("- ") else line for line in lines[1:-5])
     message = SignedMessage(text, PublicKey(_parse_hex(values[1])), Signature(_parse_base64(values[2])))
     if message.address != address:
-        raise InvalidInput("signed message address", values[0], f"{encode_address(message.address)}, the key's own")
+        phrase = f"the key's own ({encode_address(message.address)})"
+        raise InvalidInput(
+            "signed message address", values[0], f"{encode_address(message.address)}, the key's own", phrase=phrase
+        )
     return message
 
 

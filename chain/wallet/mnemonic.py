@@ -131,7 +131,7 @@ class Phrase:
 def get_word_list(language: str) -> tuple[str, ...]:
     """Return the 2048 words of a language in NFKD. Raises InvalidInput for unknown languages."""
     if language not in LANGUAGES:
-        raise InvalidInput("language", language, ", ".join(LANGUAGES))
+        raise InvalidInput("language", language, choices=LANGUAGES)
     return tuple(_normalize(word) for word in Mnemonic(language).wordlist)
 
 
@@ -146,7 +146,8 @@ def build_phrase(entropy: bytes, language: str = "english") -> Secret[str]:
     Raises InvalidInput for other lengths or an unknown language.
     """
     if len(entropy) not in ENTROPY_BYTES:
-        raise InvalidInput("entropy length", len(entropy), ", ".join(map(str, ENTROPY_BYTES)) + " bytes")
+        phrase = f"{join_choices([*map(str, ENTROPY_BYTES)])} bytes"
+        raise InvalidInput("entropy length", len(entropy), ", ".join(map(str, ENTROPY_BYTES)) + " bytes", phrase=phrase)
     get_word_list(language)
     phrase = Mnemonic(language).to_mnemonic(entropy)
     return Secret(unicodedata.normalize("NFC", phrase))  # terminals render composed accents and syllables correctly

@@ -41,7 +41,9 @@ def is_link(text: str) -> bool:
 def format_link(link: PaymentLink, coin_decimals: int = COIN_DECIMALS) -> str:
     """Return the text of a link. Raises InvalidInput for invalid Unicode or a label that is too long."""
     if len(link.label) > LABEL_LIMIT:
-        raise InvalidInput("label", link.label, f"at most {LABEL_LIMIT} characters")
+        raise InvalidInput(
+            "label", link.label, f"at most {LABEL_LIMIT} characters", phrase=f"at most {LABEL_LIMIT} characters long"
+        )
     amount = "" if link.amount is None else format_amount(link.amount, coin_decimals=coin_decimals).replace(" ", "")
     values = zip(_PARTS, (amount, link.label, link.memo), strict=True)
     query = "&".join(f"{name}={_encode_part(name, value)}" for name, value in values if value)
@@ -76,7 +78,12 @@ def parse_link(text: str, coin_decimals: int = COIN_DECIMALS) -> PaymentLink:
         parts[name] = _decode_part(name, value)
     label = parts.get("label", "")
     if len(label) > LABEL_LIMIT:
-        raise InvalidInput("label of the payment link", label, f"at most {LABEL_LIMIT} characters")
+        raise InvalidInput(
+            "label of the payment link",
+            label,
+            f"at most {LABEL_LIMIT} characters",
+            phrase=f"at most {LABEL_LIMIT} characters long",
+        )
     return PaymentLink(recipient, _read_amount(parts, coin_decimals), label, parts.get("memo", ""))
 
 

@@ -66,7 +66,8 @@ def check_label(label: str) -> str:
     label = label.strip()
     visible = label if STRAY_JOINER.search(label) else re.sub(f"[{JOINERS}]", "", label)
     if not 1 <= len(label) <= LABEL_LIMIT or not visible.isprintable():
-        raise InvalidInput("label", label, f"1 to {LABEL_LIMIT} printable characters")
+        phrase = f"1 to {LABEL_LIMIT} printable characters long"
+        raise InvalidInput("label", label, f"1 to {LABEL_LIMIT} printable characters", phrase=phrase)
     return label
 
 
@@ -181,7 +182,10 @@ def read_policy(document: Any) -> Policy:
         threshold = document["threshold"]
         not_before_us = document.get("not_before_us", 0)
     except (KeyError, TypeError, ValueError, AttributeError):
-        raise InvalidInput("policy", document, "threshold, public_keys in hexadecimal and not_before_us") from None
+        phrase = "a table with threshold, public_keys in hexadecimal and not_before_us"
+        raise InvalidInput(
+            "policy", document, "threshold, public_keys in hexadecimal and not_before_us", phrase=phrase
+        ) from None
     if type(threshold) is not int or type(not_before_us) is not int:
         raise InvalidInput("policy", document, "whole numbers for threshold and not_before_us")
     return build_policy(threshold, keys, not_before_us)

@@ -9,6 +9,7 @@ from app.base.storage.texts import find_path, read_text
 from chain.consensus.file_loading import register
 from chain.consensus.protocol_file import NO_FILES, ProtocolFile
 from chain.errors import InvalidInput
+from chain.wording import quote_value
 
 LIMIT_BYTES: Final = 1024 * 1024
 
@@ -21,6 +22,9 @@ def is_protocol_path(text: str) -> bool:
 def load_protocol(path: str | Path) -> str:
     """Execute a file, and return its value for ``consensus.protocol``. Raises StorageError, InvalidProtocol."""
     if os.environ.get(NO_FILES):
-        raise InvalidInput("protocol", str(path), "a protocol's name, since a request can't load a file")
+        sentence = f"The protocol can't be {quote_value(str(path))}. Give its name, since a request can't load a file."
+        raise InvalidInput(
+            "protocol", str(path), "a protocol's name, since a request can't load a file", sentence=sentence
+        )
     name = "".join(letter if letter.isprintable() else " " for letter in find_path(str(path)).name)
     return register(ProtocolFile(name, read_text(path, LIMIT_BYTES)))

@@ -63,7 +63,7 @@ def check_setting(name: str, value: Value) -> Value:
     """Return the value if it is allowed. Raises InvalidInput."""
     setting = SETTINGS.get(name)
     if setting is None:
-        raise InvalidInput("setting", name, ", ".join(SETTINGS))
+        raise InvalidInput("setting", name, choices=SETTINGS)
     if not setting.is_allowed(value):
         raise InvalidInput(f"setting {name}", value, setting.allowed)
     return value
@@ -80,7 +80,7 @@ class Settings:
     def __getitem__(self, name: str) -> Value:
         """Return the value of a setting. Raises InvalidInput for an unknown name."""
         if name not in SETTINGS:
-            raise InvalidInput("setting", name, ", ".join(SETTINGS))
+            raise InvalidInput("setting", name, choices=SETTINGS)
         return self._values.get(name, SETTINGS[name].default)
 
     def change(self, name: str, value: Value) -> None:

@@ -127,9 +127,9 @@ def find_strategy(name: str) -> BuildStrategy:
     try:
         run_path(name)["choose"](1, 0, False)
     except (KeyError, OSError):
-        raise InvalidInput("--strategy", name, f"{', '.join(STRATEGIES)}, or {allowed}") from None
+        raise InvalidInput("--strategy", name, f"{', '.join(STRATEGIES)}, or {allowed}", is_key=True) from None
     except Exception as error:
-        raise InvalidInput("--strategy", name, f"{allowed} ({type(error).__name__}: {error})") from None
+        raise InvalidInput("--strategy", name, f"{allowed} ({type(error).__name__}: {error})", is_key=True) from None
     return lambda *_: (run_path(name)["choose"], None)
 
 

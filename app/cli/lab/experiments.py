@@ -67,6 +67,7 @@ from chain.replay import record
 from chain.scenario import apply_settings, build
 from chain.schema import suggest
 from chain.units import Span, TimeUs, parse_span
+from chain.wording import offer_choices, quote_value
 
 PROGRESS_STEPS = 1000
 SHIPPED = {"scaling": ("network.block_bytes=250000,1000000,4000000", "consensus.interval=600s,150s,60s,30s,15s")}
@@ -157,7 +158,7 @@ def sample_futures(run: str, at: str, until: str, count: int, as_json: bool, set
     at_us = TimeUs(parse_span(at))
     until_us = TimeUs(parse_span(until))
     if until_us <= at_us:
-        raise InvalidInput("--until", until, f"more than --at {at}")
+        raise InvalidInput("--until", until, f"more than --at {at}", is_key=True)
     document = json.dumps(_read_run(run, settings)).encode()
     start = open_run(document, at_us)()
     found = []
@@ -227,7 +228,12 @@ def sweep_settings(
         plot = choose_plot(described, varied)
     x, _, y = plot.partition(",")
     if unknown := [column for column in (x, y) if column not in columns]:
-        raise InvalidInput("--plot", plot, f"two of {', '.join(columns)}{suggest(unknown[0], columns)}")
+        sentence = (
+            f"There is no column {quote_value(unknown[0])}. Plot two columns. {offer_choices(unknown[0], columns)}"
+        )
+        raise InvalidInput(
+            "--plot", plot, f"two of {', '.join(columns)}{suggest(unknown[0], columns)}", sentence=sentence
+        )
     combinations = [apply_settings(described, dict(trial.settings)) for trial in trials if trial.seed == 1]
     idle = note_idle_keys(settings, described, combinations, varied)
     note_file_keys(file_keys, combinations, [*settings, *varied])

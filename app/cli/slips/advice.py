@@ -12,7 +12,7 @@ from app.cli.slips.settings import find_usual_setting
 from app.cli.slips.typed import Given, TypedLine
 from app.cli.slips.values import get_kind, list_attacks, list_protocols, list_stored
 from chain.errors import Mistake
-from chain.wording import SPANS, TYPED_SPANS, join_choices, name_subject, quote_value
+from chain.wording import SPANS, TYPED_SPANS, join_choices, quote_value
 
 _THINGS: Final[Sequence[tuple[str, Callable[[], Iterable[str]], str]]] = (
     ("a scenario", partial(list_stored, "scenario"), "play"),
@@ -83,7 +83,7 @@ def refuse(given: Given, label: str, mistake: Mistake) -> str:
     if mistake.allowed in (SPANS, TYPED_SPANS) and given.typed.isdecimal():  # the reason has the nearest values
         return mistake.describe(label)
     if correction := offer_correction(given):
-        return f"{label or name_subject(mistake.key)} can't be {quote_value(given.typed) or 'empty'}. {correction}"
+        return f"{label or mistake.subject} can't be {quote_value(given.typed) or 'empty'}. {correction}"
     if " --" in mistake.allowed:  # it depends on another option, which a fixed example can't follow
         return mistake.describe(label)
     return f"{mistake.describe(label)} {give_example(given)}".rstrip()

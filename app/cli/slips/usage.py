@@ -151,9 +151,10 @@ def _explain_value(error: click.BadParameter, parameter: click.Parameter, line: 
     refused = [given for given in values if not is_accepted(given.typed, parameter.type)]
     given = [*refused, *values, Given(line.context, parameter, line.name_option(parameter), "")][0]
     label = given.option or name_parameter(parameter)
-    allowed = describe_number(parameter.type) or ", ".join(getattr(parameter.type, "choices", ()))
-    if refused and allowed:
-        return refuse(given, label, WrongValue(label, "", given.typed, allowed))
+    allowed = describe_number(parameter.type)
+    choices = tuple(getattr(parameter.type, "choices", ()))
+    if refused and (allowed or choices):
+        return refuse(given, label, WrongValue(label, "", given.typed, allowed, choices=choices))
     if refused:
         return refuse(given, label, Mistake(label, error.message))
     return f"{label}: {error.message.rstrip('.')}. {give_example(given)}".rstrip()

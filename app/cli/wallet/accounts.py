@@ -153,7 +153,12 @@ def build_link(account: str | None, amount: str | None, label: str, memo: str, q
     open_wallets().check_public(f"{label} {memo}")
     units = None if amount is None else read_amount(amount, NINE_DECIMALS)
     if units == 0:
-        raise InvalidInput("amount", amount, "more than 0; omit it to let the payer decide")
+        raise InvalidInput(
+            "amount",
+            amount,
+            "more than 0; omit it to let the payer decide",
+            phrase="more than 0 (omit it to let the payer decide)",
+        )
     link = format_link(PaymentLink(chosen.address, units, label, memo))
     print_result(as_json, {"link": link}, link)
     if qr and not as_json:

@@ -57,6 +57,7 @@ from chain.wallet.mnemonic import (
     to_seed,
 )
 from chain.wallet.secret import Secret
+from chain.wording import join_choices
 
 if TYPE_CHECKING:
     from chain.simulation.world import World
@@ -97,7 +98,13 @@ def create_wallet(
     A terminal shows the words once, so that you can write them down. Otherwise, add --show-words to print them.
     """
     if language not in BIP39_LANGUAGES:
-        raise InvalidInput("language", language, f"{', '.join(BIP39_LANGUAGES)}; other wallets cannot read these words")
+        phrase = f"{join_choices([*BIP39_LANGUAGES])} (other wallets cannot read these words)"
+        raise InvalidInput(
+            "language",
+            language,
+            f"{', '.join(BIP39_LANGUAGES)}; other wallets cannot read these words",
+            phrase=phrase,
+        )
     keystore = choose_keystore(name, force)
     check_label(label)
     secret = password.read(is_new=True)

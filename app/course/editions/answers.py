@@ -47,7 +47,13 @@ def find_answer(
             values |= act(page, press, values, bytes)
             pages.append(dict(values))
     if line not in pages[0]:
-        raise InvalidInput("goal.line", line, ", ".join(filter(None, pages[0])) or "on a page: tamper or a playground")
+        raise InvalidInput(
+            "goal.line",
+            line,
+            ", ".join(filter(None, pages[0])) or "on a page: tamper or a playground",
+            choices=filter(None, pages[0]),
+            is_key=True,
+        )
     return " or ".join(dict.fromkeys(page[line] for page in pages))
 
 

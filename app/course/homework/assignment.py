@@ -14,6 +14,7 @@ from app.course.students import Student, find_spelling, iter_seeds
 from app.run.sharing import is_line
 from chain.errors import InvalidInput
 from chain.simulation.simulation import Simulation
+from chain.wording import quote_value
 from chain.work import WORK_PER_S, Job, finish, limit_job
 
 START_WORK: Final = 15 * WORK_PER_S
@@ -78,5 +79,14 @@ def parse_code(typed: str) -> str:
 def choose_seed(lesson: Lesson, student: str) -> int:
     """Return a student's seed. Raises InvalidInput if the lesson can't be homework."""
     if is_line(lesson.scenario):
-        raise InvalidInput("lesson", lesson.name, "one that begins with a scenario. A moment has the same seed for all")
+        sentence = (
+            f"The lesson can't be {quote_value(lesson.name) or 'empty'}. "
+            "It must be one that begins with a scenario. A moment has the same seed for all."
+        )
+        raise InvalidInput(
+            "lesson",
+            lesson.name,
+            "one that begins with a scenario. A moment has the same seed for all",
+            sentence=sentence,
+        )
     return next(iter_seeds(lesson.name, student))

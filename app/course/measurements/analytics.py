@@ -25,7 +25,7 @@ def measure_metric(probe: Probe, name: str, seconds: float | None = None) -> flo
     some metrics can be negative.
     """
     if seconds is not None and not (isinstance(seconds, int | float) and 0 <= seconds <= MAX_SECONDS):
-        raise InvalidInput("seconds of a metric", seconds, f"0 to {MAX_SECONDS}")
+        raise InvalidInput("seconds of a metric", seconds, between=(0, MAX_SECONDS))
     key, metric = _find_metric(str(name))
     readers = _get_readers(probe.world)
     # Taken out while in use, so that one which was interrupted is not used again.

@@ -80,7 +80,7 @@ def measure_case_is_named(probe: Probe, step: int) -> bool:
 @limit_work(UNLIMITED, "", is_separate=True)  # these few runs are the same for all
 def _run_disguise(fault: str, rules_version: int) -> Simulation:
     if fault not in _DISGUISES:
-        raise InvalidInput("fault", fault, ", ".join(_DISGUISES))
+        raise InvalidInput("fault", fault, choices=_DISGUISES)
     return mysteries.run_network(DISGUISE_SEED, [{"at": _BEGIN, **event} for event in _DISGUISES[fault]], rules_version)
 
 

@@ -69,7 +69,7 @@ def hash_header(raw: bytes) -> bytes:
 def encode_target(zeros: int) -> str:
     """Return the bits of the target that begins with some zeros, followed by ffff. Raises InvalidInput."""
     if not 1 <= zeros <= REAL_ZEROS:
-        raise InvalidInput("zeros", zeros, f"1 to {REAL_ZEROS}")
+        raise InvalidInput("zeros", zeros, between=(1, REAL_ZEROS))
     size = 33 - (zeros + 1) // 2
     return f"{size:02x}{'0ffff0' if zeros % 2 else '00ffff'}"
 
@@ -79,7 +79,7 @@ def read_header(name: str) -> Header:
     """Return a real header. Raises InvalidInput."""
     names = {f"{chain}{height}": (chain, height) for chain, mined in _CHAINS.items() for height in range(len(mined))}
     if name not in names:
-        raise InvalidInput("header", name, ", ".join(names))
+        raise InvalidInput("header", name, choices=names)
     chain, height = names[name]
     parent = read_header(f"{chain}{height - 1}").hash if height else NO_HASH
     mined = _CHAINS[chain][height]
@@ -96,7 +96,7 @@ def _hash_mined(parent: bytes, mined: _Mined, zeros: int) -> bytes:
 def _describe_copy(height: int, forgery: str) -> dict[str, str]:
     """Return what can be read from a copy of a real block, or computed from it. Raises InvalidInput."""
     if forgery not in FORGERIES:
-        raise InvalidInput("forgery", forgery, ", ".join(FORGERIES))
+        raise InvalidInput("forgery", forgery, choices=FORGERIES)
     parent = read_header(f"main{height}").parent
     real = _CHAINS["main"][height]
     # Only the headers are at hand, so any other hash stands for the root of the changed transactions.

@@ -11,7 +11,7 @@ from chain.errors import InvalidInput
 def measure_coins_in_block(probe: Probe, name: str, height: int) -> float:
     """Return an account's balance after the canonical block at a height."""
     if not 0 <= height <= probe.head.height:
-        raise InvalidInput("height", height, f"0 to {probe.head.height}")
+        raise InvalidInput("height", height, between=(0, probe.head.height))
     state = probe.world.ledger.state(probe.head.get_ancestor(int(height)).hash)
     return state.get_account(find_address(probe.world, name)).balance / probe.world.setup.ledger.coin
 

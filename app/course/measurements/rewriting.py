@@ -52,7 +52,8 @@ def list_accounts(world: World, nodes: Collection[int]) -> list[Address]:
     """Return the accounts under which some nodes sign blocks. Raises InvalidInput."""
     rules = world.consensus.rules
     if not isinstance(rules, HasKeyring):
-        raise InvalidInput("protocol", world.consensus.name, "Clique, whose blocks can be signed again")
+        phrase = "Clique (whose blocks can be signed again)"
+        raise InvalidInput("protocol", world.consensus.name, "Clique, whose blocks can be signed again", phrase=phrase)
     return [validator.account for validator in rules.keyring.validators if validator.node in nodes]
 
 

@@ -31,7 +31,7 @@ class Header(NamedTuple):
 def find_pair(text: str, digits: int) -> tuple[int, int]:
     """Return the numbers of the first two texts whose hashes begin alike. Raises InvalidInput."""
     if not 1 <= digits <= MAX_PAIR_DIGITS:
-        raise InvalidInput("digits", digits, f"1 to {MAX_PAIR_DIGITS}")
+        raise InvalidInput("digits", digits, between=(1, MAX_PAIR_DIGITS))
     seen: dict[str, int] = {}
     firsts = ((seen.setdefault(_begin(f"{text}{number}", digits), number), number) for number in count(1))
     return next((first, number) for first, number in firsts if first != number)
@@ -41,7 +41,7 @@ def find_pair(text: str, digits: int) -> tuple[int, int]:
 def find_match(text: str, given: str, digits: int) -> int:
     """Return the number of the first text whose hash begins like that of a given one. Raises InvalidInput."""
     if not 1 <= digits <= MAX_MATCH_DIGITS:
-        raise InvalidInput("digits", digits, f"1 to {MAX_MATCH_DIGITS}")
+        raise InvalidInput("digits", digits, between=(1, MAX_MATCH_DIGITS))
     wanted = _begin(given, digits)
     return next(number for number in count(1) if _begin(f"{text}{number}", digits) == wanted)
 

@@ -67,7 +67,7 @@ def read_trial(probe: Probe, fault: str, struck: int, seconds: int) -> DesignTri
     if "nodes" in probe.fields:
         settings.append(f"network.nodes={probe.fields['nodes']}")
     if not 1 <= seconds <= MAX_SECONDS:
-        raise InvalidInput("seconds of a trial", seconds, f"1 to {MAX_SECONDS}")
+        raise InvalidInput("seconds of a trial", seconds, between=(1, MAX_SECONDS))
     spend(USUAL_WORK)  # also if its result is in the cache
     return DesignTrial(tuple(settings), probe.world.setup.rules_version, str(fault), int(struck), int(seconds))
 

@@ -15,6 +15,7 @@ from chain.contracts.abi_types import Array, Elementary, Tuple
 from chain.errors import InvalidAddress, InvalidInput, InvalidTransaction
 from chain.units import Address
 from chain.wallet.address import decode_address, encode_address
+from chain.wording import quote_value
 
 NO_ANSWER: Final = -1
 LENGTH: Final = "length"
@@ -75,7 +76,9 @@ def read_view(probe: Probe, contract: str, name: str, *arguments: float | str) -
 def _find_view(abi: Abi, contract: str, name: str) -> Function:
     views = {function.name: function for function in abi.functions if function.reads_only}
     if name not in views:
-        raise InvalidInput(f"view function of {contract}", name, ", ".join(sorted(views)) or "none")
+        raise InvalidInput(
+            f"view function of {contract}", name, ", ".join(sorted(views)) or "none", choices=sorted(views)
+        )
     return views[name]
 
 
@@ -85,7 +88,8 @@ def _select(answer: Parameter, value: Any, path: Sequence[str], where: str) -> f
     part, *rest = path or [""]
     if isinstance(kind, Elementary):
         if path:
-            raise InvalidInput(f"part of {where}", part, "none, as it is a single value")
+            sentence = f"The part of {where} can't be {quote_value(part) or 'empty'}. A single value has no parts."
+            raise InvalidInput(f"part of {where}", part, "none, as it is a single value", sentence=sentence)
         return _convert(kind, value)
     if isinstance(kind, Array):
         if part == LENGTH and not rest:
@@ -96,7 +100,7 @@ def _select(answer: Parameter, value: Any, path: Sequence[str], where: str) -> f
         return _select(item, value[int(part)], rest, f"{where}.{part}") if int(part) < len(value) else NO_ANSWER
     names = [field.name or str(index) for index, field in enumerate(answer.parts)]
     if part not in names:
-        raise InvalidInput(f"part of {where}", part, ", ".join(f"{where}.{name}" for name in names))
+        raise InvalidInput(f"part of {where}", part, choices=(f"{where}.{name}" for name in names))
     index = names.index(part)
     return _select(answer.parts[index], value[index], rest, f"{where}.{part}")
 

@@ -35,10 +35,10 @@ def import_subject(table: Mapping[str, Any]) -> type[BaseSubject]:
     subjects = list_subjects()
     kind = table.get("is", "")
     if not isinstance(kind, str) or kind not in subjects:
-        raise InvalidInput("is", kind, ", ".join(subjects))
+        raise InvalidInput("is", kind, choices=subjects, is_key=True)
     name = table.get("of", "")
     if name not in subjects[kind]:
-        raise InvalidInput("of", name, ", ".join(subjects[kind]))
+        raise InvalidInput("of", name, choices=subjects[kind], is_key=True)
     subject: type[BaseSubject] = import_module(f"{__name__}.{kind}.{name}").Subject
     return subject
 

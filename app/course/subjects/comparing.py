@@ -39,7 +39,7 @@ class Comparison(BaseSubject, frozen=True, kw_only=True):
         if not self.pick:
             return []
         if list(moment.get_input(self.pick).choices) != list(labels):
-            raise InvalidInput("pick", self.pick, f"an input with the choices {', '.join(labels)}")
+            raise InvalidInput("pick", self.pick, f"an input with the choices {', '.join(labels)}", is_key=True)
         return build_picks(moment, self.pick, labels)
 
     def identify(self, name: str) -> str:

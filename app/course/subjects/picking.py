@@ -37,7 +37,7 @@ class NodeInput:
         meanings = field.meanings or {entry: entry for entry in list_entries(field)}
         numbers = {entry: meaning.removeprefix("n") for entry, meaning in meanings.items()}
         if not all(number.isdecimal() for number in numbers.values()):
-            raise InvalidInput("pick", key, "an input whose values are nodes, such as n03 or 3")
+            raise InvalidInput("pick", key, "an input whose values are nodes, such as n03 or 3", is_key=True)
         present = among or range(moment.world.node_count)
         self.keys = {int(number): entry for entry, number in numbers.items() if int(number) in present}
         """The entry for each node."""

@@ -60,7 +60,12 @@ class Moment:
         for field in self.step.input:
             if field.key == key:
                 return field
-        raise InvalidInput("input", key, ", ".join(field.key for field in self.step.input) or "none in this step")
+        raise InvalidInput(
+            "input",
+            key,
+            ", ".join(field.key for field in self.step.input) or "none in this step",
+            choices=(field.key for field in self.step.input),
+        )
 
     def read_number(self, key: str, default: int = 0) -> int:
         """Return an entry as a whole number."""

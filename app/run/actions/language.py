@@ -56,6 +56,7 @@ from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import Address, NodeId, TimeUs, parse_span
 from chain.wallet.address import decode_address
+from chain.wording import quote_value
 
 Plan = Callable[[Simulation], list[c.Command]]
 """Builds the commands for a run in its current state."""
@@ -82,7 +83,7 @@ def _parse_action(text: str) -> Plan:
     if name == "attack":
         attack = next((attack for attack in NETWORK_ATTACKS if rest[:1] == [attack.name]), None)
         if attack is None or rest[1:] not in ([], ["defended"]):
-            raise InvalidInput("attack", " ".join(rest), ", ".join(attack.name for attack in NETWORK_ATTACKS))
+            raise InvalidInput("attack", " ".join(rest), choices=(attack.name for attack in NETWORK_ATTACKS))
         return lambda simulation: attack.build(simulation.world, len(rest) > 1)
     if name in FORMS:
         return parse_ledger_action(text)
@@ -111,12 +112,14 @@ def _parse_command(text: str) -> c.Command:
     except msgspec.ValidationError as error:
         allowed = "a fault, 'attack NAME', or a command with its fields, such as: mine-block node=3"
         why = "" if str(error).startswith("Invalid value") else f" ({error})"  # an unknown name
-        raise InvalidInput("command", text, f"{allowed}{why}") from None
+        sentence = f"The command can't be {quote_value(text) or 'empty'}. It must be {allowed}{why}."
+        raise InvalidInput("command", text, f"{allowed}{why}", sentence=sentence) from None
     return command
 
 
 NODE: Final = NodeId(0)
 FUNDED: Final = "funded"
+_EXAMPLES: Final = "'pay 5 to Ana', 'deploy token Gold G 9 1000' or 'call token burn 5'"
 ALLOWED: Final = "such as pay 5 to Ana, deploy token Gold G 9 1000, call token burn 5"
 
 
@@ -124,7 +127,7 @@ def parse_ledger_action(text: str) -> Callable[[Simulation], list[c.Command]]:
     """Return the plan for a text that begins with a key of ``FORMS``. Raises InvalidInput."""
     form, build = FORMS[text.split(maxsplit=1)[0]]
     if (found := re.fullmatch(form, text)) is None:
-        raise InvalidInput("action", text, ALLOWED)
+        raise InvalidInput("action", text, ALLOWED, phrase=f"something like {_EXAMPLES}")
     return lambda simulation: build(simulation.world, *found.groups(""))
 
 
@@ -139,7 +142,7 @@ def build_contract_action(world: World, sender: Address, text: str) -> Action:
         artifact = load_artifact(found[1], world.setup.rules_version)
         return build_create(artifact, parse_arguments(world, artifact.abi.constructor, _split_words(found[2])))
     if (found := re.fullmatch(r"call (\w+) (\w+)(.*?)(?: with (\S+))?", text)) is None:
-        raise InvalidInput("action", text, ALLOWED)
+        raise InvalidInput("action", text, ALLOWED, phrase=f"something like {_EXAMPLES}")
     address, abi = find_account(world, found[1], sender)
     words = _split_words(found[3])
     asked = _find_function(abi, found[2], len(words))
@@ -210,7 +213,7 @@ def _spread(world: World, terahashes: str, names: str, first: str, last: str) ->
     """Divide a hash rate evenly among the first few of some nodes, and switch off the miners on the others."""
     nodes = range(int(first), min(int(last) + 1, world.node_count))
     if not 1 <= int(names) <= len(nodes):
-        raise InvalidInput("names", names, f"1 to {len(nodes)}")
+        raise InvalidInput("names", names, between=(1, len(nodes)))
     each, rest = divmod(int(terahashes) * TERAHASH, int(names))
     rates = [each + rest, *[each] * (int(names) - 1), *[0] * (len(nodes) - int(names))]
     return [c.SetHashRate(NodeId(node), rate) for node, rate in zip(nodes, rates, strict=True)]
@@ -322,7 +325,11 @@ def parse_arguments(world: World, function: Function, words: Sequence[str]) -> l
     """Return the arguments of a function. Addresses may be given by name. Raises InvalidInput."""
     if len(words) != len(function.inputs):
         names = ", ".join(parameter.name for parameter in function.inputs) or "nothing"
-        raise InvalidInput(f"arguments of {function.name or 'deploy'}", " ".join(words), names)
+        sentence = (
+            f"{function.name or 'deploy'}({names if function.inputs else ''}) takes "
+            f"{len(function.inputs)} argument{'' if len(function.inputs) == 1 else 's'}, not {len(words)}."
+        )
+        raise InvalidInput(f"arguments of {function.name or 'deploy'}", " ".join(words), names, sentence=sentence)
     values = zip(function.inputs, words, strict=True)
     return [
         parse_value(parameter.type, word, world.setup.ledger, lambda name: find_address(world, name))

@@ -108,7 +108,7 @@ def _read_options(text: str) -> dict[str, str]:
 def _read_node(world: World, options: Mapping[str, str]) -> NodeId:
     node = int(options.get("via", "n00").removeprefix("n"))
     if node >= world.node_count:
-        raise InvalidInput("via", options["via"], "a node of this run")
+        raise InvalidInput("via", options["via"], "a node of this run", is_key=True)
     return NodeId(node)
 
 

@@ -80,7 +80,7 @@ def get_request(seed: int, number: int) -> SigningRequest:
     """Return a request by its number, from 1. Raises InvalidInput."""
     requests = draw_requests(seed)
     if not 1 <= number <= len(requests):
-        raise InvalidInput("request", number, f"1 to {len(requests)}")
+        raise InvalidInput("request", number, between=(1, len(requests)))
     return requests[number - 1]
 
 

@@ -59,7 +59,8 @@ def read_voucher(world: World, text: str, payer: str, channel: Address, find_add
     """Return a voucher such as ``12``, ``12 signed 2`` or ``12 for voucher_channel_1``. Raises InvalidInput."""
     found = re.fullmatch(VOUCHER, text)
     if found is None:
-        raise InvalidInput("voucher", text, "such as 12, 12 signed 2, or 12 for voucher_channel_1")
+        phrase = "something like 12, 12 signed 2, or 12 for voucher_channel_1"
+        raise InvalidInput("voucher", text, "such as 12, 12 signed 2, or 12 for voucher_channel_1", phrase=phrase)
     total, signed = (read_amount(amount, world.setup.ledger) for amount in (found[1], found[2] or found[1]))
     channel = find_address(world, found[3]) if found[3] else channel
     return Voucher(channel, total, secp256k1.sign(_draw_key(world, payer), _hash(channel, signed)))

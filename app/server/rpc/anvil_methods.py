@@ -37,6 +37,7 @@ from chain.simulation.commands import FAULTS, DropTransactions, Heal, Reorg, Set
 from chain.simulation.simulation import Simulation
 from chain.units import Address, TimeUs
 from chain.wallet.address import encode_ethereum_address
+from chain.wording import quote_value
 
 
 async def _disturb(caller: Caller, command: Any) -> None:
@@ -113,7 +114,10 @@ async def _reset(caller: Caller, options: Table | None = None) -> bool:
         is_set = any(value.values()) if isinstance(value, dict) else bool(value)
         if is_set:
             names = ", ".join(options or ())
-            raise InvalidInput("options", names, "none, because forking other chains is not supported")
+            sentence = f"The options can't be {quote_value(names)}, because forking other chains is not supported."
+            raise InvalidInput(
+                "options", names, "none, because forking other chains is not supported", sentence=sentence
+            )
     service = caller.service
     service.snapshots = {}
     service.skipped_s = 0
@@ -137,7 +141,8 @@ async def _roll_back(caller: Caller, depth: int = 1) -> None:
     reader = caller.read_chain()
     session = caller.service.host.session
     if depth > reader.head.height:
-        raise InvalidInput("depth", depth, f"{reader.head.height} or less, the number of blocks")
+        phrase = f"at most the number of blocks ({reader.head.height})"
+        raise InvalidInput("depth", depth, f"{reader.head.height} or less, the number of blocks", phrase=phrase)
     [kept] = reader.get_blocks(reader.head.height - depth, reader.head.height - depth)
     if depth:
         at_us = _find_last_moment(reader, session, kept)
@@ -197,7 +202,10 @@ async def _drop_sent(caller: Caller, address: Address) -> None:
 
 def _check_dev(caller: Caller) -> None:
     if not caller.service.keys:
-        raise InvalidInput("account", "", "an account whose key you have; only --dev sends without signatures")
+        sentence = "You need the key of this account. Only --dev sends without signatures."
+        raise InvalidInput(
+            "account", "", "an account whose key you have; only --dev sends without signatures", sentence=sentence
+        )
 
 
 def _impersonate(caller: Caller, address: Address) -> bool:
@@ -236,7 +244,9 @@ async def _set_coinbase(caller: Caller, address: Address) -> bool:
 async def _set_higher_nonce(caller: Caller, address: Address, nonce: int) -> bool:
     """Set a nonce, but refuse to lower it, as Hardhat does."""
     if nonce < (current := get_nonce(caller, address)):
-        raise InvalidInput("nonce", nonce, f"{current}, the current one, or higher")
+        raise InvalidInput(
+            "nonce", nonce, f"{current}, the current one, or higher", phrase=f"at least the current one ({current})"
+        )
     return await _set(caller, address=address, nonce=nonce)
 
 

@@ -64,7 +64,10 @@ def build_message(reader: ChainReader, request: Table, max_gas: int | None = Non
     if rest:
         raise InvalidInput("value", request["value"], f"multiples of {reader.wei} wei in this run")
     if request.get("chainId", reader.parameters.chain_id) != reader.parameters.chain_id:
-        raise InvalidInput("chainId", request["chainId"], f"{reader.parameters.chain_id}, this chain's ID")
+        phrase = f"this chain's ID ({reader.parameters.chain_id})"
+        raise InvalidInput(
+            "chainId", request["chainId"], f"{reader.parameters.chain_id}, this chain's ID", phrase=phrase, is_key=True
+        )
     tip = request.get("maxPriorityFeePerGas")
     if "gasPrice" in request and (tip is not None or "maxFeePerGas" in request):
         sentence = "Use either gasPrice or maxFeePerGas and maxPriorityFeePerGas, but not both."
@@ -106,7 +109,10 @@ def find_type(request: Table) -> int:
     has_wrong_fees = has_fee_caps if type_ < 2 else has_price
     has_wrong_lists = has_authorizations != (type_ == 4) or (has_access_list and type_ == 0)
     if type_ == 3 or has_wrong_fees or has_wrong_lists:
-        raise InvalidInput("type", type_, "a type that supports the given fields, except blob transactions")
+        phrase = "one that supports the given fields (blob transactions are not supported)"
+        raise InvalidInput(
+            "type", type_, "a type that supports the given fields, except blob transactions", phrase=phrase
+        )
     return type_
 
 
@@ -354,7 +360,7 @@ async def _simulate(caller: Caller, simulation: Table, where: Any = "latest") ->
     reader = await caller.read_chain_at(where)
     blocks = simulation.get("blockStateCalls", [])
     if not 1 <= len(blocks) <= MAX_BLOCKS:
-        raise InvalidInput("blockStateCalls", len(blocks), f"1 to {MAX_BLOCKS} blocks")
+        raise InvalidInput("blockStateCalls", len(blocks), f"1 to {MAX_BLOCKS} blocks", is_key=True)
     record = reader.get_block(where)
     state = reader.get_state(where)
     first = reader.ledger.build_next_context(

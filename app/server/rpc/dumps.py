@@ -77,7 +77,8 @@ async def load_state(caller: Caller, raw: bytes) -> bool:
         height = read_number(block.get("number", 0))
         time_s = read_number(block.get("timestamp", 0), 10**11)
     except (zlib.error, AttributeError, EOFError, LookupError, OSError, RecursionError, TypeError, ValueError):
-        raise InvalidInput("state", f"{len(raw)} bytes", "what anvil_dumpState returns") from None
+        sentence = f"The state must be what anvil_dumpState returns. These {len(raw)} bytes are not."
+        raise InvalidInput("state", f"{len(raw)} bytes", "what anvil_dumpState returns", sentence=sentence) from None
     if "chainroom" in dump and _is_like_this_chain(caller, dump["chainroom"]):
         await _continue_run(caller, dump["chainroom"])
         return True

@@ -37,7 +37,7 @@ LOGS_TURN: Final = 16
 def build_filter(query: Table) -> Callable[[Log], bool]:
     """Return a predicate for logs that match a query. Raises InvalidInput."""
     if unknown := query.keys() - set(FIELDS):
-        raise InvalidInput("filter field", min(unknown), ", ".join(FIELDS))
+        raise InvalidInput("filter field", min(unknown), choices=FIELDS)
     addresses = _read_choices(query.get("address"), 20)
     topics = [_read_choices(topic, 32) for topic in convert(query.get("topics") or [], list)]
 
@@ -80,7 +80,13 @@ async def _get_logs(caller: Caller, query: Table) -> list[Table]:
         return reader.describe_logs(reader.get_block({"blockHash": key}), has)
     first, last = (reader.get_block(query.get(bound) or "latest").height for bound in ("fromBlock", "toBlock"))
     if first > last:
-        raise InvalidInput("fromBlock", first, f"toBlock, which is {last}, or an earlier block")
+        raise InvalidInput(
+            "fromBlock",
+            first,
+            f"toBlock, which is {last}, or an earlier block",
+            phrase=f"toBlock ({last}) or an earlier block",
+            is_key=True,
+        )
     for record in reader.get_blocks(first, last):
         found += reader.describe_logs(record, has)
         if len(found) > MAX_LOGS:

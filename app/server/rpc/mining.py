@@ -30,7 +30,10 @@ async def mine_blocks(caller: Caller, count: int = 1, seconds: int = 0) -> None:
     service = caller.service
     _check_on_demand(caller)
     if count > MAX_BLOCKS:
-        raise InvalidInput("number of blocks", count, f"at most {MAX_BLOCKS} at once, since each is really mined")
+        sentence = f"At most {MAX_BLOCKS} blocks can be mined at once, not {count}, since each is really mined."
+        raise InvalidInput(
+            "number of blocks", count, f"at most {MAX_BLOCKS} at once, since each is really mined", sentence=sentence
+        )
     if count * seconds > MAX_SKIP_S:
         raise InvalidInput("interval", seconds, f"at most {MAX_SKIP_S} seconds for all blocks together")
     if seconds > 1:
@@ -91,7 +94,8 @@ def _check_time(caller: Caller, time_s: int, *, least_step_s: int) -> None:
     now_s = reader.parameters.start_s + reader.now_us // SECOND
     least_s = max(reader.read_time_s(reader.head) + least_step_s, now_s)
     if not caller.service.is_by_hand or time_s < least_s:
-        raise InvalidInput("timestamp", time_s, f"{least_s} or later, on a chain that mines on demand")
+        phrase = f"{least_s} or later (on a chain that mines on demand)"
+        raise InvalidInput("timestamp", time_s, f"{least_s} or later, on a chain that mines on demand", phrase=phrase)
 
 
 def _set_next_time(caller: Caller, time_s: int) -> None:
@@ -114,7 +118,12 @@ def _set_time(caller: Caller, time_s: int) -> Raw:
 def _set_timestamp_interval(caller: Caller, seconds: int) -> None:
     _check_by_hand(caller)
     if not seconds:
-        raise InvalidInput("interval", seconds, "1 second or more, because each block is later than the one before")
+        sentence = (
+            f"The interval must be 1 second or more, not {seconds}, because each block is later than the one before."
+        )
+        raise InvalidInput(
+            "interval", seconds, "1 second or more, because each block is later than the one before", sentence=sentence
+        )
     caller.service.interval_s = seconds
 
 

@@ -26,6 +26,7 @@ from chain.ledger.parameters import TRANSFER_GAS
 from chain.ledger.transaction import build_ethereum_action, decode_transaction
 from chain.simulation.commands import SubmitTransaction
 from chain.units import COIN, Address
+from chain.wording import format_value
 
 MAX_WAIT_MS: Final = 120_000
 
@@ -193,7 +194,12 @@ def _sign_typed(caller: Caller, address: Address, document: Table) -> bytes:
         parts = [hash_typed(types, "EIP712Domain", document["domain"])]
         parts += [hash_typed(types, kind, document["message"])] if kind != "EIP712Domain" else []
     except (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError) as error:
-        raise InvalidInput("document", repr(error), "types, primaryType, domain and message as in EIP-712") from None
+        sentence = (
+            f"The document must have types, primaryType, domain and message as in EIP-712: {format_value(repr(error))}"
+        )
+        raise InvalidInput(
+            "document", repr(error), "types, primaryType, domain and message as in EIP-712", sentence=sentence
+        ) from None
     return _sign(caller, address, b"\x19\x01" + b"".join(parts))
 
 

@@ -77,7 +77,7 @@ def read_fields(value: Any, thing: str, names: Iterable[str]) -> Table:
     """Read the fields of a JSON object that are not null. Raises InvalidInput for a name that is not in ``names``."""
     given = {name: member for name, member in convert(value, Table).items() if member is not None}
     if unknown := given.keys() - set(names):
-        raise InvalidInput(thing, min(unknown), ", ".join(names))
+        raise InvalidInput(thing, min(unknown), choices=names)
     return {name: _READERS[name](member) for name, member in given.items()}
 
 
@@ -85,7 +85,8 @@ def read_request(value: Any) -> Table:
     """Read a transaction object; ``data`` is always set. Raises InvalidInput."""
     given = read_fields(value, "transaction field", _REQUEST)
     if given.keys() >= {"data", "input"} and given["data"] != given["input"]:
-        raise InvalidInput("input", value["input"], "the same as data, or only one of them")
+        sentence = "'input' and 'data' differ. Give only one of them."
+        raise InvalidInput("input", value["input"], "the same as data, or only one of them", sentence=sentence)
     return {"data": b""} | {name.replace("input", "data"): member for name, member in given.items()}
 
 

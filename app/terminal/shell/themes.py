@@ -140,7 +140,7 @@ def _check_colour(key: str, text: str | None) -> None:
         if text is not None:
             Color.parse(text)
     except ColorParseError:
-        raise InvalidTheme(key, text, _COLOURS) from None
+        raise InvalidTheme(key, text, _COLOURS, is_key=True) from None
 
 
 def load_themes(folders: Iterable[Path] = (THEMES_FOLDER,), name: str = "") -> LoadedThemes:

@@ -81,7 +81,7 @@ def _connect(distributed: Any, address: str) -> Any:
             f"There is no Dask scheduler at {address}. Start one with `dask scheduler`, or correct the address."
         ) from None
     except ValueError as error:
-        raise InvalidInput("--dask", address, f"the address of a Dask scheduler ({error})") from None
+        raise InvalidInput("--dask", address, f"the address of a Dask scheduler ({error})", is_key=True) from None
 
 
 class _Cluster:

@@ -32,7 +32,7 @@ def read_table(path: Path, columns: list[str], key: Row) -> tuple[list[str], lis
     text = _decode(content)
     lines = _split(text, columns, needed={*key} - {*PROVENANCE})
     if not lines or any(_is_setting(name) and name not in columns for name in lines[0]):
-        raise InvalidInput("--csv", str(path), "a new file, or one from the same sweep")
+        raise InvalidInput("--csv", str(path), "a new file, or one from the same sweep", is_key=True)
     head, *body = lines
     if body and not text.endswith(("\n", "\r")) and not _is_whole(body[-1], head, key):
         body.pop()  # a killed sweep may have left half a row

@@ -267,7 +267,7 @@ def build_share(world: World, node: int, text: str, members: str) -> SharePayloa
     if world.access.is_public:
         raise CommandRefused("access/kind", "this network is public, so it has no members to share a text with")
     if not text:
-        raise InvalidInput("text", text, "a text for the other members")
+        raise InvalidInput("text", text, "a text for the other members", phrase="a message for the other members")
     payload = Payload(secrets.token_bytes(SALT_BYTES), text.encode("utf-8", "replace"))
     member = build_members(world.setup.seed, world.node_count)[node]
     signed = sign_action(world, NodeId(node), Commit(compute_commitment(payload)), member)

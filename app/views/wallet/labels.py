@@ -96,7 +96,7 @@ def _parse_line(line: str) -> Record:
     if not isinstance(record.get("label", ""), str):
         raise InvalidInput("label", record["label"], "a string")
     if not isinstance(record.get("spendable", True), bool):
-        raise InvalidInput("spendable", record["spendable"], "true or false, without quotation marks")
+        raise InvalidInput("spendable", record["spendable"], "true or false, without quotation marks", is_key=True)
     return record
 
 
@@ -151,7 +151,9 @@ class LabelBook:
     def set_transaction_label(self, transaction: bytes, label: str) -> None:
         """Label a transaction; an empty label removes it. Raises InvalidInput, StorageError."""
         if len(label) > LABEL_LIMIT:
-            raise InvalidInput("label", label, f"at most {LABEL_LIMIT} characters")
+            raise InvalidInput(
+                "label", label, f"at most {LABEL_LIMIT} characters", phrase=f"at most {LABEL_LIMIT} characters long"
+            )
         self.add([{"type": "tx", "ref": transaction.hex(), "label": label.strip()}])
 
     def pass_on(self, transaction: bytes, successor: bytes) -> None:

@@ -22,6 +22,7 @@ from chain.ledger.signing import join_signatures, sign_for_policy
 from chain.ledger.transaction import SignedTransaction, Transaction, check_form, compute_signing_hash
 from chain.wallet.address import encode_address
 from chain.wallet.derivation import DerivedKey
+from chain.wording import quote_value
 
 FORMAT: Final = 1
 LIMIT_CHARACTERS: Final = 1024 * 1024
@@ -66,8 +67,12 @@ def combine(proposals: Iterable[MultisigProposal]) -> MultisigProposal:
     first, *rest = proposals
     for other in rest:
         if other.transaction != first.transaction:
+            sentence = f"These are different payments: {describe_proposal(first)}, and {describe_proposal(other)}."
             raise InvalidInput(
-                "proposal", describe_proposal(other), f"signatures of one payment: {describe_proposal(first)}"
+                "proposal",
+                describe_proposal(other),
+                f"signatures of one payment: {describe_proposal(first)}",
+                sentence=sentence,
             )
         first = _add(first, other.signatures)
     return first
@@ -155,7 +160,11 @@ def _parse_json(text: str) -> dict[str, Any]:
             "proposal", "another text", "the full text of a partially signed payment, from { to }", sentence=sentence
         )
     if document.get("format") != FORMAT:
-        raise InvalidInput("format of the proposal", document.get("format"), f"{FORMAT}; a newer program wrote this")
+        given = quote_value(document.get("format"))
+        sentence = f"The format of the proposal must be {FORMAT}, not {given}. A newer program wrote it."
+        raise InvalidInput(
+            "format of the proposal", document.get("format"), f"{FORMAT}; a newer program wrote this", sentence=sentence
+        )
     return document
 
 

@@ -44,6 +44,7 @@ from chain.simulation.commands import RequestCoins, SubmitTransaction
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.world import World
 from chain.units import Address, Hash, NodeId, TimeUs
+from chain.wording import quote_value
 
 CANCEL_MEMO: Final = "cancelled"
 MAX_TOKEN_GAS: Final = 2_000_000
@@ -292,7 +293,8 @@ class Payments:
     def _draft(self, account: WalletAccount, action: Action, choice: FeeChoice, nonce: int, committed: int) -> Draft:
         """Return a draft; ``committed`` is the maximum cost of the account's pending payments."""
         if account.authority is None:
-            raise InvalidInput("account", account.label, "one with a key; this one is watch-only")
+            sentence = f"The account {quote_value(account.label)} is watch-only. Choose one with a key."
+            raise InvalidInput("account", account.label, "one with a key; this one is watch-only", sentence=sentence)
         self.wallets.check_action(action)
         least = self._compute_gas(account, action)
         if choice.gas_limit < least:  # the fee estimate assumed a shorter memo or a recipient without code

@@ -106,7 +106,7 @@ class Schedule:
         if (at_us is None) == (height is None):
             raise InvalidInput("moment of the payment", (at_us, height), "either a time or a height")
         if fee not in FEES:
-            raise InvalidInput("fee", fee, ", ".join(FEES))
+            raise InvalidInput("fee", fee, choices=FEES)
         if len(self.entries) >= MAX_SCHEDULED:
             sentence = f"You can have at most {MAX_SCHEDULED} scheduled payments."
             raise InvalidInput("scheduled payments", len(self.entries), f"at most {MAX_SCHEDULED}", sentence=sentence)

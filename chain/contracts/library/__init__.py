@@ -74,7 +74,7 @@ def load_artifact(name: str, rules_version: int = RULES_VERSION) -> Artifact:
     for version in _list_versions():
         if version.name == name and rules_version <= version.last_rules_version:
             return _load(version)
-    raise InvalidInput("packaged contract", name, f"one of {', '.join(iter_names())}")
+    raise InvalidInput("packaged contract", name, f"one of {', '.join(iter_names())}", choices=iter_names())
 
 
 @cache

@@ -34,14 +34,19 @@ def check_application(parameters: ApplicationParameters, key: str) -> None:
     """Check that the application exists and has enough users. Raises InvalidScenario naming the key."""
     names = list(APPLICATIONS)
     if parameters.name not in APPLICATIONS:
-        raise InvalidScenario(key, parameters.name, ", ".join(names) + suggest(parameters.name, names))
+        raise InvalidScenario(key, parameters.name, ", ".join(names) + suggest(parameters.name, names), choices=names)
     times = [second for second, _ in parameters.price_ppm]
     if times and (len(times) < 2 or times != sorted({0, *times})):
         raise InvalidScenario(f"{key.removesuffix('name')}price_ppm", times[:3], "two or more times, from second 0 on")
     least = APPLICATIONS[parameters.name].least_people
     if parameters.people < least:
         people_key = key.removesuffix("name") + "people"
-        raise InvalidScenario(people_key, parameters.people, f"{least} or more, one for each role")
+        raise InvalidScenario(
+            people_key,
+            parameters.people,
+            f"{least} or more, one for each role",
+            phrase=f"{least} or more (one for each role)",
+        )
 
 
 def build_application(seed: int, parameters: ApplicationParameters, number: int, index: int) -> Application:

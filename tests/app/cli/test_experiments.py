@@ -278,7 +278,7 @@ def test_a_comparison_names_each_event_that_a_protocol_refused(chainroom, tmp_pa
     scenario.write_text('[[event]]\nat = "5s"\ncommand = "turn-byzantine"\nnode = 2\nbehaviour = "equivocating"\n')
     result = chainroom("lab", "compare", scenario, "--consensus", "raft,tendermint", "--until", "10s", "--json")
     (note,) = result.stderr.splitlines()
-    assert re.match(r"note: the event at \w+ was skipped under raft because ", note)
+    assert re.match(r"note: the event at \w+ was skipped under raft: ", note)
     assert len(json.loads(result.stdout)) == 2
 
 
@@ -288,7 +288,7 @@ def test_a_sweep_names_a_refused_event_once_also_when_it_is_continued(chainroom,
     options = ["--vary", "consensus.protocol=raft,tendermint", "--until", "10s", "--seeds", 2]
     for _ in range(2):
         (note,) = chainroom("lab", "sweep", scenario, *options, "--csv", tmp_path / "table.csv").stderr.splitlines()
-        assert re.match(r"note: the event at \w+ was skipped under raft because ", note)
+        assert re.match(r"note: the event at \w+ was skipped under raft: ", note)
 
 
 def test_run_repeats_a_row_of_a_sweep(chainroom, tmp_path):

@@ -34,13 +34,10 @@ def test_advice_refers_only_to_existing_rules() -> None:
 @pytest.mark.parametrize(
     ("error", "text"),
     [
-        (InvalidInput("label", "", "1 to 40 printable characters"), "must be 1 to 40 printable characters long."),
+        (InvalidInput("label", "", "1 to 40 printable characters"), "must be 1 to 40 printable characters."),
         (InvalidInput("label", "x" * 50, "short"), f"The label must be short, not '{'x' * 9}…'."),
         (InvalidAddress("address length", 41, "42 characters"), "must be 42 characters, not 41."),
-        (
-            InvalidAddress("checksum", "dy0x", "…", "if only one character is wrong, it is character 42"),
-            "is character 42.",
-        ),
+        (InvalidAddress("checksum", "dy0x", "…", sentence="The mistake is character 42."), "is character 42."),
         (InvalidTransaction("ledger/memo", "the memo has 300 bytes"), "the memo has 300 bytes"),
         (StorageError("is cut off", "some/where/wallet.json"), "is cut off"),
         (WrongChecksum("english"), "One word is wrong, or two are swapped."),

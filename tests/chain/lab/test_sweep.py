@@ -62,4 +62,4 @@ def test_names_a_refused_event_with_the_settings_of_its_runs(capsys: pytest.Capt
     ring = apply_settings(scenario, {"network.topology": "ring", "network.degree": 2})
     run_sweep(ring, {"network.nodes": [4, 8]}, 2, "2s")
     (note,) = capsys.readouterr().err.splitlines()
-    assert re.match(r"note: with network.nodes=8, the event at \w+ was skipped under proof-of-work because ", note)
+    assert re.match(r"note: with network.nodes=8, the event at \w+ was skipped under proof-of-work: ", note)

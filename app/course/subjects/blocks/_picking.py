@@ -15,7 +15,9 @@ def offer_lanes(moment: Moment, key: str, figure: BlocksFigure) -> BlocksFigure:
         return figure
     field = moment.get_input(key)
     if len(field.choices) != len(figure.lanes):
-        raise InvalidInput("pick", key, f"an input with a choice for each of the {len(figure.lanes)} lanes")
+        raise InvalidInput(
+            "pick", key, f"an input with a choice for each of the {len(figure.lanes)} lanes", is_key=True
+        )
     picked = list_picked(moment, key)
     picks = [
         Pick(id=lane.id, label=label, sets={key: " ".join(toggle(field, picked, choice))}, is_on=choice in picked)

@@ -50,7 +50,9 @@ class Subject(BaseSubject, frozen=True):
             )
         ages = moment.remember("checkpoint ages", lambda: list_checkpoint_ages(moment.start))
         if not (forged and len(heights) > 1 and ages.keys() >= set(heights)):
-            raise InvalidInput("drag", self.drag, "a young chain for which a second history has been forged")
+            raise InvalidInput(
+                "drag", self.drag, "a young chain for which a second history has been forged", is_key=True
+            )
         drag = self._build_drag(moment, heights, ages)
         sentence = f"{self.newcomer} trusts {drag.text}."
         if moment.shows_outcome:

@@ -101,7 +101,7 @@ class Subject(BaseSubject, frozen=True):
             return "amount"
         field = moment.get_input(self.edit)
         if field.takes_several or not field.choices or not {*field.meanings.values()} <= {*EDITS}:
-            raise InvalidInput("edit", self.edit, f"an input for one of the choices {', '.join(EDITS)}")
+            raise InvalidInput("edit", self.edit, f"an input for one of the choices {', '.join(EDITS)}", is_key=True)
         return field.meanings.get(find_entry(moment, field), "")
 
     def _list_picks(self, moment: Moment, branch: list[BlockRecord], picked: int) -> Iterator[Pick]:

@@ -42,7 +42,7 @@ class Subject(BaseSubject, frozen=True):
         last = field.max + 1
         if field.choices or field.min < 0 or not self.deadline <= last <= MAX_BLOCKS:
             raise InvalidInput(
-                "drag", self.drag, f"an input for a number, which ends from the deadline to {MAX_BLOCKS}"
+                "drag", self.drag, f"an input for a number, which ends from the deadline to {MAX_BLOCKS}", is_key=True
             )
         ruler, drag = build_ruler(moment, self.drag)
         sent = moment.read_number(self.drag, field.min)

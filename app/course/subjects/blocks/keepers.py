@@ -53,7 +53,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> BlocksFigure:
         field = moment.get_input(self.pick)
         if list(field.choices) != list(DESIGNS):
-            raise InvalidInput("pick", self.pick, f"an input with the choices {', '.join(DESIGNS)}")
+            raise InvalidInput("pick", self.pick, f"an input with the choices {', '.join(DESIGNS)}", is_key=True)
         proposal = self._read_proposal()
         design = moment.entries.get(self.pick, "")
         is_picked = design in DESIGNS
@@ -84,7 +84,10 @@ class Subject(BaseSubject, frozen=True):
         lines = [line.strip() for line in self.entries.split(";")]
         cheats = tuple(self.cheats.split())
         if not (len(parties) == len(lines) == len(SLOTS) and cheats and {*cheats} <= {*parties}):
-            raise InvalidInput("parties", self.parties, "four, among them the cheats, and four entries")
+            phrase = "four parties that include the cheats, with four entries"
+            raise InvalidInput(
+                "parties", self.parties, "four, among them the cheats, and four entries", phrase=phrase, is_key=True
+            )
         entries = [Entry(line, cheats if height == TEMPTING else ()) for height, line in enumerate(lines, 1)]
         return Proposal(
             pitch="",

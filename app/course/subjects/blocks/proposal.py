@@ -42,7 +42,9 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> BlocksFigure:
         field = moment.get_input(self.pick)
         if list(field.choices) != list(COSTS) or field.most < len(COSTS) - 1:
-            raise InvalidInput("pick", self.pick, f"an input for up to five of the choices {', '.join(COSTS)}")
+            raise InvalidInput(
+                "pick", self.pick, f"an input for up to five of the choices {', '.join(COSTS)}", is_key=True
+            )
         proposal = proposals.draw_proposal(moment.world.setup.seed, self.number)
         design = list_picked(moment, self.pick)
         trial = proposals.start_trial(proposal, design, moment.world.setup.rules_version)

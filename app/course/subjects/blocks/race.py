@@ -47,7 +47,9 @@ class Subject(BaseSubject, frozen=True):
         commands = [command for _, command in list_planned(moment)]
         theft = next((command for command in commands if isinstance(command, DoubleSpend)), None)
         if theft is None or theft.eclipse_us or theft.confirmations < 1:
-            raise InvalidInput("do", "; ".join(moment.step.do), "a double-spend with confirmations and no eclipse")
+            raise InvalidInput(
+                "do", "; ".join(moment.step.do), "a double-spend with confirmations and no eclipse", is_key=True
+            )
         world = moment.world
         online = world.network.links.get_online(moment.probe.at_us).tolist()
         rates = {node: get_hash_rate(world, node, moment.probe.at_us) for node in online}
@@ -55,7 +57,10 @@ class Subject(BaseSubject, frozen=True):
         own = rates.pop(theft.node, 0)
         others = sum(rates.values())
         if own < 0 or others <= 0:
-            raise InvalidInput("hash rates", f"{own} against {others}", "a thief who races other miners")
+            sentence = f"The thief must race other miners, but the hash rates are {own} against {others}."
+            raise InvalidInput(
+                "hash rates", f"{own} against {others}", "a thief who races other miners", sentence=sentence
+            )
         needed = theft.confirmations
         share = round(100 * own / (own + others))
         race = Race(honest=0, secret=0, paid_in=None, needed=needed, share=share, phase="waiting")

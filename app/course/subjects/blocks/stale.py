@@ -46,7 +46,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
         is_guessing = self.is_guess and not moment.shows_outcome
         stale = moment.read_number(self.drag) if is_guessing else round(FOUND * moment.measure(self.stale))
         if not 0 <= stale <= FOUND // 2:
-            raise InvalidInput("stale", self.stale, "a share from 0 to a half")
+            raise InvalidInput("stale", self.stale, "a share from 0 to a half", is_key=True)
         kept = FOUND - stale
         rivalled = [number * kept // (stale + 1) for number in range(1, stale + 1)]
         lost: State = "pending" if is_guessing else "faded"

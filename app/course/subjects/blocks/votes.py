@@ -35,7 +35,7 @@ class Subject(BaseSubject, frozen=True):
         votes = {str(number): vote for number, vote in enumerate(read_votes(self.votes), 1)}
         field = moment.get_input(self.pick)
         if list(field.choices) != list(votes) or (field.least, field.most) != (2, 2):
-            raise InvalidInput("pick", self.pick, f"an input for two of the choices 1 to {len(votes)}")
+            raise InvalidInput("pick", self.pick, f"an input for two of the choices 1 to {len(votes)}", is_key=True)
         picked = [votes[number] for number in list_picked(moment, self.pick)]
         picks = [*self._iter_picks(moment, votes)]
         banner = _build_banner(moment, picked)

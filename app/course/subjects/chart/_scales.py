@@ -87,5 +87,5 @@ def read_y_range(y_range: tuple[float, float]) -> Scale:
     """Return the linear scale between an author's two values. Raises InvalidInput."""
     low, high = y_range
     if low >= high:
-        raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value")
+        raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value", is_key=True)
     return Scale(low, high, is_logarithmic=False)

@@ -62,5 +62,5 @@ def measure_number(expression: str, probe: Probe) -> float:
     """Return the value of an author's expression. Raises InvalidInput unless it is a number."""
     value = evaluate(expression, probe)
     if not (isinstance(value, int | float) and abs(value) <= LIMIT):
-        raise InvalidInput("y", expression, "an expression that gives a number along the whole curve")
+        raise InvalidInput("y", expression, "an expression that gives a number along the whole curve", is_key=True)
     return float(value)

@@ -58,7 +58,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> ChartFigure:
         field = moment.get_input(self.x)
         if field.choices or field.letters or not 0 <= field.min < field.max:
-            raise InvalidInput("x", self.x, "an input for a number from 0 up, with more than one value")
+            raise InvalidInput("x", self.x, "an input for a number from 0 up, with more than one value", is_key=True)
         stops = (list_doubling_stops if self.log_x else list_even_stops)(field.min, field.max)
         others = tuple(moment.entries.get(other.key) for other in moment.step.input if other is not field)
         values = moment.remember((self, others), lambda: [self._measure(moment, stop) for stop in stops])
@@ -111,7 +111,7 @@ class Subject(BaseSubject, frozen=True):
         probe = moment.start._replace(fields={**moment.probe.fields, self.x: str(number)})
         value = evaluate(self.y, probe)
         if not (isinstance(value, int | float) and abs(value) <= LIMIT):
-            raise InvalidInput("y", self.y, f"an expression that gives a number, also for {number}")
+            raise InvalidInput("y", self.y, f"an expression that gives a number, also for {number}", is_key=True)
         return value
 
     def _find_seen(self, moment: Moment, index: int, count: int) -> range:
@@ -127,7 +127,9 @@ class Subject(BaseSubject, frozen=True):
         if low == high:
             high += abs(high) or 1
         if high - low < abs(high) / 1e6 + 1 / LIMIT or (self.log_y and low <= 0):
-            raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value, above 0 if logarithmic")
+            raise InvalidInput(
+                "y_range", f"{low} to {high}", "a lower and a higher value, above 0 if logarithmic", is_key=True
+            )
         return Scale(low, high, self.log_y)
 
     def _format(self, value: float) -> str:

@@ -39,7 +39,9 @@ class Subject(Trace, frozen=True, kw_only=True):
     def build(self, moment: Moment) -> ChartFigure:
         field = moment.get_input(self.drag)
         if field.choices or field.letters or not 0 <= field.min < field.max:
-            raise InvalidInput("drag", self.drag, "an input for a number from 0 up, with more than one value")
+            raise InvalidInput(
+                "drag", self.drag, "an input for a number from 0 up, with more than one value", is_key=True
+            )
         last = self.until
         if moment.phase == "trying":
             last = max(0, min(last, round(measure_number(self.known, moment.start))))

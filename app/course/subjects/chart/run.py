@@ -49,7 +49,7 @@ class Subject(Trace, frozen=True, kw_only=True):
     def build(self, moment: Moment) -> ChartFigure:
         low, high = self.y_range
         if high - low < abs(high) / 1e6 + 1 / LIMIT:
-            raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value")
+            raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value", is_key=True)
         scale = Scale(low, high, is_logarithmic=False)
         *earlier, last = self._list_positions(moment)
         end = self._find_end(last)

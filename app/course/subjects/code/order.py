@@ -57,7 +57,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> CodeFigure:
         asked = moment.get_input(self.pick)
         if asked.most != PAIR or not sorted(asked.choices) == sorted(self.lines) == sorted(self.order.split()):
-            raise InvalidInput("pick", self.pick, f"an input for two of the lines {self.order}")
+            raise InvalidInput("pick", self.pick, f"an input for two of the lines {self.order}", is_key=True)
         picked = list_picked(moment, self.pick)
         keys = swap_words(self.order, " ".join(picked))
         picks = tuple(

@@ -45,7 +45,12 @@ class Scene:
         """Return the source and the target of an author's arrow. Raises InvalidInput."""
         named = {account.name: account for account in self.subject.holders if account.name}
         if len({arrow.source, arrow.target} & {*named}) != 2:
-            raise InvalidInput("from and to", f"{arrow.source}, {arrow.target}", f"two of {', '.join(named)}")
+            sentence = (
+                f"'from' and 'to' can't be '{arrow.source}, {arrow.target}'. They must be two of {', '.join(named)}."
+            )
+            raise InvalidInput(
+                "from and to", f"{arrow.source}, {arrow.target}", f"two of {', '.join(named)}", sentence=sentence
+            )
         return named[arrow.source], named[arrow.target]
 
     def _get_ends(self, pair: Pair) -> tuple[Account, Account]:
@@ -191,7 +196,9 @@ class Scene:
         choices = self._choices
         for account in subject.ordered_holders:
             if account.choice and account.choice not in choices:
-                raise InvalidInput("choice", account.choice, ", ".join(choices) or "none, as the figure has no input")
+                raise InvalidInput(
+                    "choice", account.choice, ", ".join(choices) or "none, as the figure has no input", choices=choices
+                )
             if account.choice and self.moment.is_open:
                 sets = {subject.choice: account.choice, PICKED: ""}
                 yield Pick(

@@ -9,6 +9,7 @@ from app.course.subjects.code.calls import Subject as Code
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.flows import FlowsFigure
 from chain.errors import InvalidInput
+from chain.wording import quote_value
 
 
 class Subject(BaseSubject, frozen=True):
@@ -20,6 +21,9 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> FlowsFigure:
         code = read_subject(moment.step.figure)
         if not isinstance(code, Code):
-            raise InvalidInput("figure", moment.step.figure["of"], "code of calls, for flows of calls to go beside")
+            sentence = f"Flows of calls must go beside code of calls, not {quote_value(moment.step.figure['of'])}."
+            raise InvalidInput(
+                "figure", moment.step.figure["of"], "code of calls, for flows of calls to go beside", sentence=sentence
+            )
         replay, index = code.find_stop(moment)
         return replay.build_flows(index, self.label)

@@ -150,7 +150,13 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
             raise InvalidInput("cast", ", ".join(names), "each name once", sentence=sentence)
         for arrow in self.arrows:
             if len({arrow.source, arrow.target} & {*names}) < 2:
-                raise InvalidInput("from and to", f"{arrow.source}, {arrow.target}", f"two of {', '.join(names)}")
+                sentence = (
+                    f"'from' and 'to' can't be '{arrow.source}, {arrow.target}'. "
+                    f"They must be two of {', '.join(names)}."
+                )
+                raise InvalidInput(
+                    "from and to", f"{arrow.source}, {arrow.target}", f"two of {', '.join(names)}", sentence=sentence
+                )
         return [frozenset(map(_identify, (arrow.source, arrow.target))) for arrow in self.arrows]
 
     def _iter_picks(self, moment: Moment) -> Iterator[Pick]:

@@ -55,6 +55,9 @@ class Subject(accounts.Subject, frozen=True, kw_only=True):
     def _draw(self, move: Move, index: int, *, is_past: bool) -> Flow:
         ids = {account.name: account.id for account in self.holders}
         if move.source == move.target or not {move.source, move.target} <= {*ids}:
-            raise InvalidInput("from and to", f"{move.source}, {move.target}", f"two of {', '.join(ids)}")
+            sentence = f"'from' and 'to' can't be '{move.source}, {move.target}'. They must be two of {', '.join(ids)}."
+            raise InvalidInput(
+                "from and to", f"{move.source}, {move.target}", f"two of {', '.join(ids)}", sentence=sentence
+            )
         state: State = "yours" if is_past else "pending"
         return Flow(f"move {index}", move.label, state, ids[move.source], ids[move.target], shape="unpaid")

@@ -87,9 +87,11 @@ class Subject(BaseSubject, frozen=True):
         field = moment.get_input(self.pick)
         values = field.meanings
         if not (field.takes_several and len(values) <= MAX_OUTPUTS and all(map(str.isdecimal, values.values()))):
-            raise InvalidInput("pick", self.pick, f"an input that takes several of up to {MAX_OUTPUTS} amounts")
+            raise InvalidInput(
+                "pick", self.pick, f"an input that takes several of up to {MAX_OUTPUTS} amounts", is_key=True
+            )
         if not {*self.spent} <= {*values}:
-            raise InvalidInput("spent", ", ".join(self.spent), ", ".join(values))
+            raise InvalidInput("spent", ", ".join(self.spent), choices=values, is_key=True)
         return {key: int(value) for key, value in values.items()}
 
     def _build_payment(self, moment: Moment, inputs: list[int]) -> Payment:

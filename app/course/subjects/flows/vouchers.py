@@ -26,7 +26,9 @@ class Subject(Channel, frozen=True, kw_only=True):
     def build(self, moment: Moment) -> FlowsFigure:
         field = moment.get_input(self.pick)
         if field.takes_several or not 0 < len(field.choices) < MAX_HOLDERS:
-            raise InvalidInput("pick", self.pick, f"an input that takes one of up to {MAX_HOLDERS - 1} choices")
+            raise InvalidInput(
+                "pick", self.pick, f"an input that takes one of up to {MAX_HOLDERS - 1} choices", is_key=True
+            )
         keys = sorted(field.choices, key=field.get_label)
         cards = {key: self._build_card(moment, key, Slot(*divmod(index, LANES))) for index, key in enumerate(keys, 1)}
         controls = tuple(

@@ -53,7 +53,7 @@ def read_wheel(moment: Moment, key: str) -> Wheel:
     field = moment.get_input(key)
     numbers = range(field.min, field.max + 1)
     if field.choices or field.letters or not 2 <= field.max - field.min + 1 <= MAX_NUMBERS:
-        raise InvalidInput("spin", key, f"an input whose 'min' and 'max' allow 2 to {MAX_NUMBERS} numbers")
+        raise InvalidInput("spin", key, f"an input whose 'min' and 'max' allow 2 to {MAX_NUMBERS} numbers", is_key=True)
     value = max(field.min, min(field.max, moment.read_number(key, field.min)))
     tried = set(moment.entries.get(TRIED, "").split())
     return Wheel(key, numbers, value, [number for number in numbers if str(number) in tried and number != value])

@@ -48,7 +48,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> HashFigure:
         field = moment.get_input(self.drag)
         if field.choices or not 1 <= field.min < field.max <= MAX_ZEROS:
-            raise InvalidInput("drag", self.drag, f"an input with 'min' and 'max' from 1 to {MAX_ZEROS}")
+            raise InvalidInput("drag", self.drag, f"an input with 'min' and 'max' from 1 to {MAX_ZEROS}", is_key=True)
         zeros = max(field.min, min(field.max, moment.read_number(self.drag)))
         zones = moment.remember(self, lambda: self._sort_tries(field.max))
         blocks = sum(zone.tries for zone in zones[zeros:])
@@ -82,7 +82,7 @@ class Subject(BaseSubject, frozen=True):
     def _sort_tries(self, most_zeros: int) -> list[Zone]:
         tries = self.hashes_per_s * self.seconds
         if tries > MAX_TRIES:
-            raise InvalidInput("hashes_per_s × seconds", tries, f"up to {MAX_TRIES}")
+            raise InvalidInput("hashes_per_s × seconds", tries, f"up to {MAX_TRIES}", is_key=True)
         zones: list[list[int]] = [[] for _ in range(most_zeros + 1)]
         for nonce in range(tries):
             zones[min(count_zeros(self._hash(nonce).hex()), most_zeros)].append(nonce)

@@ -81,7 +81,9 @@ def _foresee(moment: Moment, offered: Collection[int], miner: int | None) -> Net
     """Return the moment before the last action."""
     planned = list_planned(moment)
     if not planned or not isinstance(planned[-1][1], MineBlock) or planned[-1][0] > MAX_FORESIGHT_US:
-        raise InvalidInput("do", "; ".join(moment.step.do), "actions that end with a mine-block, within a minute")
+        raise InvalidInput(
+            "do", "; ".join(moment.step.do), "actions that end with a mine-block, within a minute", is_key=True
+        )
     *earlier, (delay_us, _) = planned
     probe = moment.probe
     now_us = moment.simulation.now_us

@@ -152,7 +152,9 @@ def _find_shown(moment: Moment) -> Probe:
         return moment.probe
     delay_us, _ = parse_timed(step.do[len(opening)])
     if delay_us > MINUTE:
-        raise InvalidInput("do", "; ".join(step.do), "actions that use the inputs within a minute of healing")
+        raise InvalidInput(
+            "do", "; ".join(step.do), "actions that use the inputs within a minute of healing", is_key=True
+        )
     return _rehearse(moment, opening, delay_us)
 
 

@@ -92,7 +92,7 @@ class Subject(BaseSubject, frozen=True):
             signed = decode_transaction(command.transaction)
             if _pays(signed, address):
                 return _Camp(recipient, signed, [command.node] if moment.is_open and not lacks_node else [], None)
-        raise InvalidInput("to", recipient, "someone who is paid in this step, or has been")
+        raise InvalidInput("to", recipient, "someone who is paid in this step, or has been", is_key=True)
 
 
 def _pays(signed: SignedTransaction, address: Address) -> bool:

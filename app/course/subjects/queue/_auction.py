@@ -91,7 +91,7 @@ def _list_payments(moment: Moment, count: int) -> list[str]:
     last_words = [action.split()[1] for action in actions[-count:]]
     if last_words != ["pay"] * count or any(parse_timed(action)[0] for action in actions):
         allowed = f"actions at 0s that end with the learner's 'pay' for each tip, and after them only '{MINE}'"
-        raise InvalidInput("do", "; ".join(moment.step.do), allowed)
+        raise InvalidInput("do", "; ".join(moment.step.do), allowed, is_key=True)
     return actions
 
 

@@ -54,7 +54,7 @@ def read_cases(key: str, text: str) -> list[int]:
     """Return the number that a lesson gives for each future. Raises InvalidInput."""
     cases = list(read_numbers(text))
     if not 0 < len(cases) <= MAX_FUTURES:
-        raise InvalidInput(key, text, f"1 to {MAX_FUTURES} whole numbers")
+        raise InvalidInput(key, text, f"1 to {MAX_FUTURES} whole numbers", is_key=True)
     return cases
 
 

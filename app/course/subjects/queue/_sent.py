@@ -37,4 +37,4 @@ def find_own(moment: Moment, address: Address) -> SignedTransaction:
     for signed in sent or [plan.signed for plan in reversed(list_plans(moment))]:
         if signed.sender == address:
             return signed
-    raise InvalidInput("do", "; ".join(moment.step.do), "actions with a payment from the figure's account")
+    raise InvalidInput("do", "; ".join(moment.step.do), "actions with a payment from the figure's account", is_key=True)

@@ -44,7 +44,7 @@ class Subject(BaseSubject, frozen=True):
         drag = build_drag(moment, self.cap, self.step)
         count = count_mined(moment)
         if not 1 <= count <= MAX_BLOCKS:
-            raise InvalidInput("do", f"{count} times mine-block", f"1 to {MAX_BLOCKS} times")
+            raise InvalidInput("do", f"{count} times mine-block", f"1 to {MAX_BLOCKS} times", is_key=True)
         auction = find_auction(moment)
         ledger = moment.world.setup.ledger
         mined = list_mined(moment, auction)[:count]

@@ -129,7 +129,9 @@ class _Scene(NamedTuple):
         while calls and self.name(calls[-1]) != YOU:
             calls.pop()
         if not calls:
-            raise InvalidInput("do", "; ".join(self.moment.step.do), "actions in which the learner calls the contract")
+            raise InvalidInput(
+                "do", "; ".join(self.moment.step.do), "actions in which the learner calls the contract", is_key=True
+            )
         return calls
 
     def read(self, call: _Call) -> tuple[str, _Argument]:

@@ -29,7 +29,9 @@ class Subject(Vouchers, frozen=True, kw_only=True):
     def build(self, moment: Moment) -> QueueFigure:
         field = moment.get_input(self.pick)
         if field.takes_several or not 0 < len(field.choices) <= MAX_VOUCHERS:
-            raise InvalidInput("pick", self.pick, f"an input that takes one of up to {MAX_VOUCHERS} choices")
+            raise InvalidInput(
+                "pick", self.pick, f"an input that takes one of up to {MAX_VOUCHERS} choices", is_key=True
+            )
         rows = {key: self._build_row(moment, key) for key in sorted(field.choices, key=field.get_label)}
         chosen = moment.entries.get(self.pick, "")
         controls = tuple(

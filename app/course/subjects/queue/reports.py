@@ -39,7 +39,7 @@ class Subject(BaseSubject, frozen=True):
 
     def build(self, moment: Moment) -> QueueFigure:
         if moment.get_input(self.pick).choices.keys() != self.bribes.keys():
-            raise InvalidInput("pick", self.pick, f"an input with the choices {', '.join(self.bribes)}")
+            raise InvalidInput("pick", self.pick, f"an input with the choices {', '.join(self.bribes)}", is_key=True)
         loan = moment.remember(
             ("loan", self.market, self.borrower), lambda: Loan(moment.start, self.market, self.borrower)
         )

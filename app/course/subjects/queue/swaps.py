@@ -50,7 +50,9 @@ class Subject(BaseSubject, frozen=True):
         planned = [swap for plan in list_plans(moment) if (swap := read_swap(moment.world, plan.signed))]
         own = next((swap for swap in planned if swap.sender == learner), None)
         if own is None:
-            raise InvalidInput("do", "; ".join(moment.step.do), "actions in which the learner swaps in one pool")
+            raise InvalidInput(
+                "do", "; ".join(moment.step.do), "actions in which the learner swaps in one pool", is_key=True
+            )
         head = moment.start.head
         pool = moment.remember((own.pool, own.token_in), lambda: Pool(moment.world, head, own.pool, own.token_in))
         bot = moment.remember("bot", lambda: find_bot(moment.world, moment.step.do))

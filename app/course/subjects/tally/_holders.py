@@ -114,7 +114,7 @@ def _read_names(roster: Roster, moment: Moment, text: str) -> list[str]:
     if not roster.named:
         return [_name(node) for node in moment.probe.read_nodes(text)]
     if not set(text.split()) <= set(roster.named):
-        raise InvalidInput("members", text, ", ".join(roster.named))
+        raise InvalidInput("members", text, choices=roster.named)
     return text.split()
 
 

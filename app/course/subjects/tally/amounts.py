@@ -134,14 +134,14 @@ def _cut(total: float, piece: float) -> list[float]:
 def _measure(moment: Moment, key: str, expression: str) -> float:
     value = moment.measure(expression)
     if not (isinstance(value, int | float) and 0 <= value <= LIMIT):
-        raise InvalidInput(key, expression, "an expression that gives a number from 0 up")
+        raise InvalidInput(key, expression, "an expression that gives a number from 0 up", is_key=True)
     return float(value)
 
 
 def _measure_size(moment: Moment, key: str, expression: str) -> float:
     size = _measure(moment, key, expression)
     if not size:
-        raise InvalidInput(key, expression, "an expression that gives a number above 0")
+        raise InvalidInput(key, expression, "an expression that gives a number above 0", is_key=True)
     return size
 
 

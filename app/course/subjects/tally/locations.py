@@ -100,14 +100,17 @@ class Subject(BaseSubject, frozen=True):
     def _read_plan(self, moment: Moment) -> _Plan:
         counts = self.stored or {location: moment.read_number(location) for location in self.locations}
         if self.phone not in ("", *self.locations) or set(counts) != set(self.locations):
-            raise InvalidInput("phone and stored", self.phone, f"only the locations {', '.join(self.locations)}")
+            sentence = f"'phone' and 'stored' can name only the locations {', '.join(self.locations)}."
+            raise InvalidInput(
+                "phone and stored", self.phone, f"only the locations {', '.join(self.locations)}", sentence=sentence
+            )
         keys = {location: [f"{location}-{number}" for number in range(counts[location])] for location in self.locations}
         if self.phone:
             keys[self.phone].insert(0, PHONE)
         total = bool(self.phone) + max(self.spare, sum(counts.values()))
         threshold = self.threshold or moment.read_number(THRESHOLD, 1)
         if not 1 <= threshold <= total:
-            raise InvalidInput(THRESHOLD, threshold, f"1 to {total}")
+            raise InvalidInput(THRESHOLD, threshold, between=(1, total))
         return _Plan(keys, threshold, total)
 
     def _find_disasters(self, moment: Moment, plan: _Plan) -> tuple[str, str]:

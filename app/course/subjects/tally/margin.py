@@ -21,6 +21,7 @@ from app.figures.tally import Line, TallyFigure
 from app.run.cache import per_world
 from chain.errors import InvalidInput
 from chain.randomness import draw
+from chain.wording import quote_value
 
 MAX_STOPS: Final = 61
 CHART_TOP: Final = 2.5
@@ -139,13 +140,16 @@ class Subject(BaseSubject, frozen=True):
 
     def _try_all(self, probe: Probe, values: list[str]) -> Survey:
         if not (1 < len(values) <= MAX_STOPS and all(value.isdecimal() for value in values)):
-            raise InvalidInput("drag", self.drag, f"an input with 2 to {MAX_STOPS} numbers from 0 up")
+            raise InvalidInput("drag", self.drag, f"an input with 2 to {MAX_STOPS} numbers from 0 up", is_key=True)
         trials = [self._try(_enter(probe, self.drag, value)) for value in values]
         best = min(trial.average for trial in trials)
         limit = _measure(self.limit, _enter(probe, "best", -int(-best // 1)))
         within = [stop for stop, trial in enumerate(trials) if trial.average <= limit]
         if not within:
-            raise InvalidInput("limit", self.limit, f"at least the lowest average loss, {format_value(best)}")
+            phrase = f"at least the lowest average loss ({format_value(best)})"
+            raise InvalidInput(
+                "limit", self.limit, f"at least the lowest average loss, {format_value(best)}", phrase=phrase
+            )
         return Survey(values, trials, limit, range(within[0], within[-1] + 1))
 
     def _try(self, probe: Probe) -> Trial:
@@ -257,7 +261,10 @@ def _enter(probe: Probe, key: str, value: int | str) -> Probe:
 def _measure(expression: str, probe: Probe) -> float:
     value = evaluate(expression, probe)
     if not (isinstance(value, int | float) and 0 <= value < inf):
-        raise InvalidInput("expression", expression, f"one that gives a number from 0 up, not {value}")
+        sentence = f"The expression {quote_value(expression)} must give a number from 0 up, not {value}."
+        raise InvalidInput(
+            "expression", expression, f"one that gives a number from 0 up, not {value}", sentence=sentence
+        )
     return value
 
 

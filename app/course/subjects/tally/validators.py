@@ -60,7 +60,7 @@ class Subject(BaseSubject, frozen=True):
             raise InvalidInput("figure", "validators", "a run under Tendermint", sentence=sentence)
         field = moment.get_input(self.pick)
         if not (field.takes_several and len(field.choices) <= MAX_MEMBERS):
-            raise InvalidInput("pick", self.pick, f"an input for several of up to {MAX_MEMBERS} choices")
+            raise InvalidInput("pick", self.pick, f"an input for several of up to {MAX_MEMBERS} choices", is_key=True)
         powers = Counter(dict(zip(_list_seats(moment), state.powers, strict=True)))
         nodes = {key: node for node, key in NodeInput(moment, self.pick, +powers).keys.items()}
         chosen = [key for key in nodes if key in moment.entries.get(self.pick, "").split()]

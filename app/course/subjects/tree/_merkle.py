@@ -60,10 +60,10 @@ def shorten(digest: bytes) -> str:
 def build_tree(amounts: list[int], leaf: str) -> Tree:
     """Return the tree over some amounts. Raises InvalidInput."""
     if len(amounts) not in SIZES:
-        raise InvalidInput("number of amounts", len(amounts), f"{SIZES[0]} to {SIZES[-1]}")
+        raise InvalidInput("number of amounts", len(amounts), between=(SIZES[0], SIZES[-1]))
     names = name_levels(len(amounts))
     if leaf not in names[0]:
-        raise InvalidInput("leaf", leaf, ", ".join(names[0]))
+        raise InvalidInput("leaf", leaf, choices=names[0])
     rows = zip(names, compute_levels([str(amount).encode() for amount in amounts]), strict=True)
     hashes: dict[str, bytes] = {name: digest for row in rows for name, digest in zip(*row, strict=True)}
     return Tree(amounts, names, hashes, [name for row in names for name in row if leaf in name])

@@ -80,7 +80,7 @@ class Subject(BaseSubject, frozen=True):
         if missing := [key for key, batch in shown.items() if batch.number not in records]:
             raise InvalidInput("number", missing[0], f"one of the contract's {len(records)} batches, from 0")
         if not field.choices or not {*field.choices} <= {*shown}:
-            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(shown)}")
+            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(shown)}", is_key=True)
         picked = list_picked(moment, self.pick)
         scene = _Scene(moment, rows, records, [batch for key, batch in shown.items() if key in picked])
         controls = tuple(

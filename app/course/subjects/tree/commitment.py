@@ -44,7 +44,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TreeFigure:
         field = moment.get_input(self.pick)
         if {*field.choices} != {*INGREDIENTS}:
-            raise InvalidInput("pick", self.pick, f"an input with the choices {', '.join(INGREDIENTS)}")
+            raise InvalidInput("pick", self.pick, f"an input with the choices {', '.join(INGREDIENTS)}", is_key=True)
         picked = list_picked(moment, self.pick)
         address = find_address(moment.world, LEARNER)
         salt = draw_bytes(moment.world.setup.seed, SALT_BYTES, "lesson", "salt")

@@ -43,7 +43,9 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TreeFigure:
         field = moment.get_input(self.pick)
         if not field.choices or not {*field.meanings.values()} <= {*FORGERIES}:
-            raise InvalidInput("pick", self.pick, f"an input whose choices stand for {', '.join(FORGERIES)}")
+            raise InvalidInput(
+                "pick", self.pick, f"an input whose choices stand for {', '.join(FORGERIES)}", is_key=True
+            )
         root = moment.remember(("root", self.holder), lambda: find_registration(moment.probe, self.holder).root)
         chosen = list_picked(moment, self.pick)
         picked = [field.meanings[choice] for choice in chosen]

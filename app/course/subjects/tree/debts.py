@@ -42,7 +42,10 @@ class Subject(BaseSubject, frozen=True):
         field = moment.get_input(self.pick)
         owed = dict(zip(tree.names[0], tree.amounts, strict=True))
         if not {*field.choices, *self.checking.split()} <= {*owed}:
-            raise InvalidInput("pick and checking", self.checking, f"customers among {', '.join(owed)}")
+            sentence = f"'pick' and 'checking' must name customers among {', '.join(owed)}."
+            raise InvalidInput(
+                "pick and checking", self.checking, f"customers among {', '.join(owed)}", sentence=sentence
+            )
         left_out = moment.entries.get(self.pick, "").split()
         listed = {name: 0 if name in left_out else amount for name, amount in owed.items()}
         is_checked = moment.phase != "trying" or moment.step.practice

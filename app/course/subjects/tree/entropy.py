@@ -32,7 +32,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TreeFigure:
         field = moment.get_input(self.pick)
         if not 1 <= len(field.choices) <= MAX_CHOICES:
-            raise InvalidInput("pick", self.pick, f"an input with 1 to {MAX_CHOICES} choices")
+            raise InvalidInput("pick", self.pick, f"an input with 1 to {MAX_CHOICES} choices", is_key=True)
         entry = moment.entries.get(self.pick, "")
         chosen = entry if entry in field.choices else next(iter(field.choices))
         is_rolled = field.meanings[chosen] == DICE

@@ -38,7 +38,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TreeFigure:
         true = read_tree(self.block, self.leaf)
         if len(true.amounts).bit_count() > 1:
-            raise InvalidInput("number of amounts", len(true.amounts), "2, 4, 8")
+            raise InvalidInput("number of amounts", len(true.amounts), "2, 4, 8", choices=("2", "4", "8"))
         pairs = zip(true.names[0], true.amounts, strict=True)
         forged = build_tree([self.amount if name == self.leaf else amount for name, amount in pairs], self.leaf)
         if forged.amounts == true.amounts:

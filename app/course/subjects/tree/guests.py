@@ -108,7 +108,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TreeFigure:
         field = moment.get_input(self.pick)
         if len(field.choices) != len(self.guests):
-            raise InvalidInput("pick", self.pick, f"an input with {len(self.guests)} choices")
+            raise InvalidInput("pick", self.pick, f"an input with {len(self.guests)} choices", is_key=True)
         guests = dict(zip(field.choices, self.guests, strict=True))
         checks = moment.remember(
             ("checks", moment.probe.head.hash),

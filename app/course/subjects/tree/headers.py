@@ -34,7 +34,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TreeFigure:
         field = moment.get_input(self.pick)
         if not (field.takes_several and field.most <= MAX_LINKS):
-            raise InvalidInput("pick", self.pick, f"an input for several choices, up to {MAX_LINKS}")
+            raise InvalidInput("pick", self.pick, f"an input for several choices, up to {MAX_LINKS}", is_key=True)
         chosen = [choice for choice in moment.entries.get(self.pick, "").split() if choice in field.choices]
         names = [self.trusted, *(field.meanings[choice] for choice in chosen)]
         linked = measure_linked_headers(moment.probe, self.trusted, " ".join(names[1:]))

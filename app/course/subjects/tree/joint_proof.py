@@ -31,7 +31,7 @@ class Subject(BaseSubject, frozen=True):
         known = self.leaves.split()
         tree = moment.remember("joint proof", lambda: read_tree(self.block, next(iter(known), "")))
         if len(tree.amounts) not in (4, 8):
-            raise InvalidInput("number of amounts", len(tree.amounts), "4, 8")
+            raise InvalidInput("number of amounts", len(tree.amounts), "4, 8", choices=("4", "8"))
         field = moment.get_input(self.pick)
         picked = list_picked(moment, self.pick)
         picks = [

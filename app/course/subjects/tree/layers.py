@@ -108,7 +108,9 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TreeFigure:
         things = {thing.id: thing for row in self.rows for thing in row}
         if not {*self.drag} <= {*things}:
-            raise InvalidInput("drag", ", ".join(self.drag), f"inputs whose keys are among {', '.join(things)}")
+            raise InvalidInput(
+                "drag", ", ".join(self.drag), f"inputs whose keys are among {', '.join(things)}", is_key=True
+            )
         picked = list_picked(moment, self.pick)
         drags = {key: replace(build_ruler(moment, key)[1], sets={TOUCHED: key}) for key in self.drag}
         controls = (*self._iter_picks(moment, things, picked), *drags.values())
@@ -129,7 +131,7 @@ class Subject(BaseSubject, frozen=True):
             return
         asked = moment.get_input(self.pick)
         if not asked.choices or not {*asked.choices} <= {*things}:
-            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(things)}")
+            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(things)}", is_key=True)
         for choice, label in asked.labels.items():
             spoken = ", ".join(filter(None, (f"{asked.label}: {label}", fill(moment, things[choice].note))))
             sets = {self.pick: " ".join(toggle_with_room(asked, picked, choice))}

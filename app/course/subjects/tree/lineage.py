@@ -59,7 +59,9 @@ class Subject(BaseSubject, frozen=True):
         if missing := [number for number in (*labels, self.sprayed) if number not in records]:
             raise InvalidInput("batch", missing[0], f"one of the contract's {len(records)} batches, from 0")
         if not asked.choices or not {*asked.choices} <= {*map(str, labels)}:
-            raise InvalidInput("pick", self.pick, "an input whose choices are the numbers of shown batches")
+            raise InvalidInput(
+                "pick", self.pick, "an input whose choices are the numbers of shown batches", is_key=True
+            )
         chosen = list_picked(moment, self.pick)
         picked = [*map(int, chosen)]
         is_revealed = moment.phase == "done" or (moment.is_prediction and moment.shows_outcome)

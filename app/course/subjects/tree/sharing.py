@@ -36,7 +36,7 @@ class Subject(BaseSubject, frozen=True):
         nodes = [build_phrase_node(self.words.split()), *keys]
         ids = [node.id for node in nodes]
         if not field.choices or not set(field.choices) <= set(ids):
-            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(ids)}")
+            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(ids)}", is_key=True)
         shared = moment.entries.get(self.pick, "")
         sentence = (
             f"This wallet has {format_balance(moment, address) or 'no coins'}. Each part follows from the one above."

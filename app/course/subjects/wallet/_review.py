@@ -68,7 +68,7 @@ def build_risk(moment: Moment, symbol: str, approval: Action) -> Bar:
     assert isinstance(approval, Call)
     token = get_token(moment.world, approval.contract, moment.probe.at_us)
     if token is None or token.symbol != symbol:
-        raise InvalidInput("at_risk", symbol, "the symbol of the token that the step approves")
+        raise InvalidInput("at_risk", symbol, "the symbol of the token that the step approves", is_key=True)
     held = moment.remember(("held", symbol), lambda: measure_tokens(moment.start, symbol))
     _, allowed = load_artifact("token").abi.get_function("approve").decode_call(approval.data)
     reached = min(held, allowed / 10**token.decimal_count)

@@ -88,7 +88,8 @@ class Subject(BaseSubject, frozen=True):
 
     def build(self, moment: Moment) -> WalletFigure:
         if self.input and self.amount:
-            raise InvalidInput("amount", self.amount, "nothing, since the figure has an 'input'")
+            sentence = "The figure has an 'input', so it can't have an 'amount'."
+            raise InvalidInput("amount", self.amount, "nothing, since the figure has an 'input'", sentence=sentence)
         holdings = get_holdings(moment, self.account, self.contacts)
         letter = self.insists if self.insists and moment.entries.get(REJECTED) else self.message
         listed = self._list_rows(holdings)

@@ -44,7 +44,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
     def build(self, moment: Moment) -> WalletFigure:
         field = moment.get_input(self.pick)
         if not 1 <= len(field.choices) <= MAX_SIGNERS:
-            raise InvalidInput("pick", self.pick, f"an input with 1 to {MAX_SIGNERS} choices")
+            raise InvalidInput("pick", self.pick, f"an input with 1 to {MAX_SIGNERS} choices", is_key=True)
         payer, payee, amount = (self._read(moment, key) for key in (self.payer, self.payee, self.amount))
         message = write_payment(payer, payee, amount)
         chosen = find_entry(moment, field)

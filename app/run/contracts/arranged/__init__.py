@@ -51,7 +51,7 @@ class Arrangement(NamedTuple):
             edits |= {name_edit(line, rows): (index, rows) for rows in range(line.rows + 1)}
         for word in words:
             if word not in edits:
-                raise InvalidInput(f"edit of {self.name}", word, ", ".join(edits))
+                raise InvalidInput(f"edit of {self.name}", word, choices=edits)
             index, rows = edits[word]
             settings[index] = rows if list_editable(self.name)[index].rows else 1 - settings[index]
         return self._replace(settings=tuple(settings))
@@ -92,7 +92,7 @@ def read_arrangement(text: str) -> Arrangement:
     """Return the arrangement for a contract's name and some edits. Raises InvalidInput."""
     name, *words = text.split() or [""]
     if name not in list_names():
-        raise InvalidInput("contract", name, ", ".join(list_names()))
+        raise InvalidInput("contract", name, choices=list_names())
     return next(iter_arrangements(name)).edit(words)
 
 

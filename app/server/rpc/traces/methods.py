@@ -18,6 +18,7 @@ from app.server.rpc.values import NOT_FOUND, Methods, RpcError, Table, read_byte
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.evm.frame import give_way
 from chain.errors import InvalidInput
+from chain.wording import quote_value
 
 DEV_MEGABYTES: Final = 256
 SHARED_MEGABYTES: Final = 32
@@ -49,7 +50,10 @@ def _choose_tracer(caller: Caller, reader: ChainReader, given: Table | None) -> 
     if timeout_s is None:
         timeout_s = PATIENCE_S
     if timeout_s > PATIENCE_S and not caller.service.keys:
-        raise InvalidInput("timeout", options.timeout, f"up to {PATIENCE_S}s, except on a development chain")
+        phrase = f"at most {PATIENCE_S}s (except on a development chain)"
+        raise InvalidInput(
+            "timeout", options.timeout, f"up to {PATIENCE_S}s, except on a development chain", phrase=phrase
+        )
     return build_tracer(options, reader.wei, _build_budget(caller)), timeout_s
 
 
@@ -139,7 +143,9 @@ async def _filter_traces(caller: Caller, query: Table) -> list[Table]:
     first = _get_mined_block(reader, wanted.from_block).height
     last = _get_mined_block(reader, wanted.to_block).height
     if first > last:
-        raise InvalidInput("fromBlock", first, f"up to toBlock, {last}")
+        raise InvalidInput(
+            "fromBlock", first, f"up to toBlock, {last}", phrase=f"at most toBlock ({last})", is_key=True
+        )
     combine = all if wanted.mode == "intersection" else any
 
     def matches(node: CallNode) -> bool:
@@ -154,7 +160,13 @@ async def _filter_traces(caller: Caller, query: Table) -> list[Table]:
 def _build_parity_tracer(caller: Caller, wei: int, kinds: list[str]) -> Tracer:
     """Return the tracer of ``trace_call`` and ``trace_replay…``. Raises InvalidInput."""
     if unknown := set(kinds) - {"trace", "stateDiff"}:
-        raise InvalidInput("trace type", min(unknown), "trace, stateDiff; for steps, use debug_traceTransaction")
+        sentence = (
+            f"The trace type can't be {quote_value(min(unknown)) or 'empty'}. "
+            "Choose trace or stateDiff. For steps, use debug_traceTransaction."
+        )
+        raise InvalidInput(
+            "trace type", min(unknown), "trace, stateDiff; for steps, use debug_traceTransaction", sentence=sentence
+        )
     budget = _build_budget(caller)
 
     def trace(rerun: Rerun) -> Table:

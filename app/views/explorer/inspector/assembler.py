@@ -24,6 +24,7 @@ from app.views.explorer.inspector.stepper import ScriptTrace, disassemble, trace
 from chain.crypto.secp256k1 import compute_public_key
 from chain.errors import InvalidInput
 from chain.schema import suggest
+from chain.wording import offer_nearest, quote_value
 
 AMOUNT: Final = 100_000
 FEE: Final = 1_000
@@ -135,7 +136,13 @@ class Assembler:
             )
         else:
             opcodes = [name.removeprefix("OP_") for name in BYTE_FROM_OP_CODE_NAME]
-            raise InvalidInput("word", word, WORDS + suggest(word.upper().removeprefix("OP_"), opcodes))
+            sentence = (
+                f"The word can't be {quote_value(word)}. It must be {WORDS}. "
+                f"{offer_nearest(word.upper().removeprefix('OP_'), opcodes)}"
+            ).rstrip()
+            raise InvalidInput(
+                "word", word, WORDS + suggest(word.upper().removeprefix("OP_"), opcodes), sentence=sentence
+            )
         self.labels[item] = word
         return item
 
