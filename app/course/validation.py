@@ -124,7 +124,7 @@ def _check_run(reader: TomlReader, lesson: Lesson) -> None:
     with reader.at("scenario"):
         if not is_line(lesson.scenario) and lesson.scenario not in list_scenarios():
             sentence = (
-                f"The scenario can't be {quote_value(lesson.scenario)}. "
+                f"There is no scenario {quote_value(lesson.scenario)}. "
                 f"{offer_choices(lesson.scenario, [*list_scenarios()])} You can also use a moment."
             )
             raise InvalidInput(

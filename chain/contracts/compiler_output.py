@@ -52,7 +52,7 @@ def load_document(data: bytes | Mapping[str, Any]) -> Mapping[str, Any]:
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
         raise InvalidInput("artifact", data[:40].decode(errors="replace"), f"JSON ({error})") from None
     if not isinstance(document, Mapping):
-        sentence = "The artifact must be a JSON object with ABI and bytecode. An ABI alone is not enough."
+        sentence = "The artifact must be a JSON object with ABI and bytecode: an ABI alone is not enough."
         raise InvalidInput(
             "artifact", document, "a JSON object with ABI and bytecode: an ABI alone is not enough", sentence=sentence
         )

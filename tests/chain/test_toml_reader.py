@@ -165,7 +165,7 @@ size = 2
         ('text = "cut', "straight quotes", 'text = "cut"'),
         ("text = Hello", "must be text in quotes", 'text = "Hello"'),
         ("whole = 3 min", "must be a whole number", "whole = 3"),
-        ("number = 1,5", "must be a number", "number = 1.5"),
+        ("number = 1,5", "Use a decimal point: 1.5", "number = 1.5"),
         ("flag = True", "must be true or false", "flag = true"),
         ("span = 30m", 'in quotes, as in span = "15s"', 'span = "30m"'),
         ("choice = lobby", "must be chain or lobby, in quotes", 'choice = "lobby"'),

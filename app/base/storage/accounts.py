@@ -119,7 +119,7 @@ def pick_account(accounts: list[WalletAccount], name: str | int) -> WalletAccoun
         sentence = (
             f"There is no account '{format_value(name)}'. The only account is {names[0]}." if len(names) == 1 else ""
         )
-        raise InvalidInput("account", name, ", ".join(names), sentence=sentence)
+        raise InvalidInput("account", name, choices=names, sentence=sentence)
     return matches[0]
 
 

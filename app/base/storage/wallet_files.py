@@ -83,8 +83,9 @@ def find_wallet(entries: Sequence[WalletSummary], name: str) -> WalletSummary:
     """Return the first wallet that a typed name matches. Raises InvalidInput listing the existing ones."""
     if matches := match_wallets(entries, name):
         return matches[0]
-    allowed = ", ".join(entry.name for entry in entries) or "none: there is no wallet yet"
-    raise InvalidInput("wallet", name, allowed, sentence="" if entries else "There is no wallet yet.")
+    names = [entry.name for entry in entries]
+    allowed = ", ".join(names) or "none: there is no wallet yet"
+    raise InvalidInput("wallet", name, allowed, choices=names, sentence="" if entries else "There is no wallet yet.")
 
 
 def get_free_path(keystore: Keystore) -> Path:

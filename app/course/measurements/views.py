@@ -88,7 +88,7 @@ def _select(answer: Parameter, value: Any, path: Sequence[str], where: str) -> f
     part, *rest = path or [""]
     if isinstance(kind, Elementary):
         if path:
-            sentence = f"The part of {where} can't be {quote_value(part) or 'empty'}. A single value has no parts."
+            sentence = f"{where} is a single value, so it has no part {quote_value(part)}."
             raise InvalidInput(f"part of {where}", part, "none, as it is a single value", sentence=sentence)
         return _convert(kind, value)
     if isinstance(kind, Array):

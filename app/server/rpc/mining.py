@@ -30,7 +30,7 @@ async def mine_blocks(caller: Caller, count: int = 1, seconds: int = 0) -> None:
     service = caller.service
     _check_on_demand(caller)
     if count > MAX_BLOCKS:
-        sentence = f"At most {MAX_BLOCKS} blocks can be mined at once, not {count}, since each is really mined."
+        sentence = f"You can mine at most {MAX_BLOCKS} blocks at once, not {count}, since each is really mined."
         raise InvalidInput(
             "number of blocks", count, f"at most {MAX_BLOCKS} at once, since each is really mined", sentence=sentence
         )

@@ -19,14 +19,13 @@ from chain.contracts.ethereum_transaction import is_envelope, sign_ethereum
 from chain.contracts.evm.transaction import execute_message
 from chain.crypto.keccak import compute_keccak
 from chain.crypto.secp256k1 import sign as sign_hash
-from chain.errors import ChainroomError, InvalidInput
+from chain.errors import ChainroomError, InvalidInput, format_value
 from chain.ledger.fees import compute_replacement_fee
 from chain.ledger.genesis import NOBODY
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.ledger.transaction import build_ethereum_action, decode_transaction
 from chain.simulation.commands import SubmitTransaction
 from chain.units import COIN, Address
-from chain.wording import format_value
 
 MAX_WAIT_MS: Final = 120_000
 

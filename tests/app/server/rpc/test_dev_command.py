@@ -87,7 +87,7 @@ def test_every_command_finds_a_killed_first_chain_as_last(start_node: Callable[.
         (["--no-mining", "-b", "2"], "exclude each other"),
         (["split-and-heal", "--balance", "0"], "--balance only applies to a new chain"),
         (["--host", "somewhere"], "--host"),
-        (["--derivation-path", "m/0"], "--derivation-path can't be 'm/0"),
+        (["--derivation-path", "m/0"], "--derivation-path must be an Ethereum path"),
         (["-m", "abandon " * 12], "checksum"),
     ],
 )

@@ -87,7 +87,7 @@ def test_a_theme_needs_only_name_and_three_colours() -> None:
         (GOOD + 'colour = "red"', "'colour' is not a known key"),
         (GOOD.replace("mine", "Mine!"), "'name' can't be 'Mine!'"),
         (GOOD.replace("mine", "nord"), "built-in Textual theme"),
-        (GOOD.replace("#f5b942", "amber-ish"), "'primary' can't be 'amber-ish'. It must be a colour"),
+        (GOOD.replace("#f5b942", "amber-ish"), "'primary' must be a colour in quotes"),
         (GOOD.replace('background = "#000000"', ""), "'background' is missing"),
         (GOOD + "dark = 1", "true or false"),
         (GOOD + "text_alpha = 7", "from 0 to 1"),
