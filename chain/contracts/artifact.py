@@ -206,15 +206,16 @@ def find_artifact(artifacts: Iterable[Artifact], code: bytes, creates: bool = Fa
 
 
 def _refuse_choice(name: str, found: list[str]) -> InvalidInput:
-    value = name or f"{len(found)} contracts"
-    if not found:
+    if found:
+        allowed = f"one of {', '.join(found)}"
+        sentence = "" if name else f"This file contains {len(found)} contracts. {offer_choices('', found)}"
+    else:
+        allowed = _NOT_FOUND
         sentence = (
             "This file contains no contract. It needs an ABI and bytecode, "
             "as Vyper, solc, Hardhat, Foundry, Truffle or Remix write them."
         )
-        return InvalidInput("contract", value, _NOT_FOUND, sentence=sentence)
-    sentence = "" if name else f"This file contains {len(found)} contracts. {offer_choices('', found)}"
-    return InvalidInput("contract", value, f"one of {', '.join(found)}", choices=found, sentence=sentence)
+    return InvalidInput("contract", name or f"{len(found)} contracts", allowed, choices=found, sentence=sentence)
 
 
 def read_artifact(

@@ -94,6 +94,9 @@ def iter_input_errors() -> Iterator[str]:
         if get_called(call) in ("InvalidInput", "InvalidEncoding"):
             yield from read_arguments([call], "thing")
             yield from read_arguments([call], "allowed", first=2)
+            if isinstance(ends := find_argument(call, -1, "between"), ast.Tuple):
+                least, most = (str(end.value) if isinstance(end, ast.Constant) else VALUE for end in ends.elts)
+                yield InvalidInput("", "", between=(least, most)).allowed
             if not isinstance(find_argument(call, 1, "value"), ast.Name):  # a variable holds the user's input
                 yield from read_arguments([call], "value", first=1)
         elif get_called(call) == "ValueError":
