@@ -144,6 +144,7 @@ def _test(view: BlockWindow, name: str, rule: dict[str, Any], closes: Array, val
     result = 100 * (worth / STAKE - 1)
     hold = 100 * (held / STAKE - 1)
     noun = "trade" if trades == 1 else "trades"
-    summary = f"{trades} {noun} returned {result:+.1f} %, compared with {hold:+.1f} % for buying and holding."
+    holding = f"{hold:+.1f} % for buying and holding over the same period"
+    summary = f"{trades} {noun} returned {result:+.1f} %, compared with {holding}."
     summary = f"{summary} One run proves nothing." if result > max(0, hold) else f"This signal didn't help: {summary}"
     return Signal(*about, trades, result, hold, summary if trades else "This signal led to no trades.", is_tested=True)

@@ -94,9 +94,16 @@ def _explain_existing(error: ExistingFile, line: TypedLine) -> str:
     return f"{error}. Move or delete it first."
 
 
+def _normalise(path: str | Path) -> str:
+    try:
+        return os.path.abspath(path)
+    except OSError:  # the working folder has been deleted
+        return os.path.normpath(path)
+
+
 def _explain_file(error: StorageError, line: TypedLine) -> str:
-    path = os.path.abspath(error.where) if error.where else None
-    given = next((given for given in line.values if given.typed and os.path.abspath(given.typed) == path), None)
+    path = _normalise(error.where) if error.where else None
+    given = next((given for given in line.values if given.typed and _normalise(given.typed) == path), None)
     if given is None:
         return end_sentence(str(error)) if error.is_about_file else str(error)
     text = end_sentence(f"{given.option}: {error}" if given.option else str(error))

@@ -247,3 +247,14 @@ def test_every_command_and_option_that_a_message_names_exists() -> None:
     unknown += [f"{word} in {line}" for line in lines if (word := find_unknown_word(line))]
     assert len(lines) > 30
     assert not unknown
+
+
+@pytest.mark.needs("deletion of open files")
+def test_a_deleted_working_folder_is_an_error_not_a_crash(chainroom: Any, tmp_path: Path, monkeypatch: Any) -> None:
+    (tmp_path / "work").mkdir()
+    monkeypatch.chdir(tmp_path / "work")
+    (tmp_path / "work").rmdir()
+    for command in ("saves export a-fork out.json", "saves import in.json", "run ./mine.toml"):
+        result = chainroom(*command.split())
+        assert result.exit_code == 1
+        assert "bug" not in result.stderr

@@ -4,8 +4,9 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from app.run.contracts.scratch_host import ScratchHost
 from chain.consensus.block_tree import BlockRecord
-from chain.contracts.evm.host import Account, Context, Host, MemoryHost
+from chain.contracts.evm.host import Account, Context, Host
 from chain.contracts.evm.message import Message
 from chain.contracts.evm.transaction import execute_message
 from chain.ledger.actions import Batch, SetBalance
@@ -13,7 +14,7 @@ from chain.ledger.block_run import BlockRun, runs_code
 from chain.ledger.genesis import NOBODY
 from chain.ledger.ledger import Ledger
 from chain.ledger.transaction import SignedTransaction
-from chain.units import Address, Hash
+from chain.units import Address
 
 EMPTY = Account(0, 0)
 
@@ -32,41 +33,24 @@ def is_created(old: TouchedAccount, new: TouchedAccount) -> bool:
     return not (old.balance or old.nonce or old.code) and bool(new.nonce or new.code)
 
 
-class _Overlay:
-    """A host that notes what is read or written, and keeps the changes to itself."""
+class _Overlay(ScratchHost):
+    """A scratch host that notes what is read or written."""
 
     def __init__(self, base: Host) -> None:
-        self._base = base
-        self._accounts = dict[Address, Account | None]()
-        self._written = MemoryHost()
+        super().__init__(base)
         self.touched = dict[Address, dict[int, None]]()
 
     def get_account(self, address: Address) -> Account | None:
         self.touched.setdefault(address, {})
-        return self._accounts[address] if address in self._accounts else self._base.get_account(address)
-
-    def get_code(self, address: Address) -> bytes:
-        return self._written.codes.get(address, self._base.get_code(address))
+        return super().get_account(address)
 
     def get_storage(self, address: Address, key: int) -> int:
         self.touched.setdefault(address, {})[key] = None
-        return self._written.storages.get(address, {}).get(key, self._base.get_storage(address, key))
-
-    def has_storage(self, address: Address) -> bool:
-        return self._base.has_storage(address)
-
-    def get_block_hash(self, number: int) -> Hash:
-        return self._base.get_block_hash(number)
-
-    def set_account(self, address: Address, account: Account | None) -> None:
-        self._accounts[address] = account
-
-    def set_code(self, address: Address, code: bytes) -> None:
-        self._written.codes[address] = code
+        return super().get_storage(address, key)
 
     def set_storage(self, address: Address, key: int, value: int) -> None:
         self.touched.setdefault(address, {})[key] = None
-        self._written.storages.setdefault(address, {})[key] = value
+        super().set_storage(address, key, value)
 
 
 @dataclass(frozen=True, slots=True)
