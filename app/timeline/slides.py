@@ -129,6 +129,15 @@ def find_authors_account(session: Session) -> WalletAccount | None:
     return next(filter(None, (read_account(read_location(slide)) for slide in reversed(begun))), None)
 
 
+def find_later_account(session: Session) -> WalletAccount | None:
+    """Return the first account of the story that a future has left, perhaps before any caption had one."""
+    parent = session.parent
+    if parent is None:
+        return None
+    accounts = (read_account(read_location(slide)) for slide in list_slides(parent))
+    return next(filter(None, accounts), None) or find_later_account(parent)
+
+
 def go_to_slide(session: Session, slide: Bookmark | None) -> None:
     """Stop at a caption at once, or with None at the start of the run."""
     session.is_playing = False

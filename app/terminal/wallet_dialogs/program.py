@@ -82,13 +82,15 @@ class WalletProgram(Program):
     def authors_account(self) -> "WalletAccount | None":
         """The account with which the captions on screen were written, unless the wallet has it. It is only shown."""
         session = self.session
-        if session is None or not session.bookmarks:
+        if session is None or not (session.bookmarks or session.parent):
             return None
-        from app.timeline.slides import find_authors_account
+        from app.timeline.slides import find_authors_account, find_later_account
 
         is_narrated = self.is_in_story
         is_future_of_story = session.tag.is_visit and not session.is_lesson
         account = find_authors_account(session) if is_narrated or is_future_of_story else None
+        if account is None and is_future_of_story:
+            account = find_later_account(session)
         if account is None or self.is_for_audience:
             return account
         is_own = any(own.address == account.address for own in self.wallets.accounts)

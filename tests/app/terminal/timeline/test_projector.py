@@ -85,6 +85,14 @@ async def test_a_killed_spectator_is_not_attached_but_the_other_one_is(tmp_path)
         await player.until(lambda: "projector" not in player.text)
 
 
+def save_mayas_story():
+    story = build_session("quiet", 1, None)
+    story.simulation.run_until(10 * SECOND)
+    location = Location("wallet", f"address {story.simulation.world.faucet.address.hex()}", label="Maya")
+    story.bookmarks.add(put_location(Bookmark(5 * SECOND, "Her coins"), location))
+    save_session(Saves(get_saves()), story, "talk")
+
+
 async def branch_at_first_slide(player):
     player.app.open_run(Source("save", "talk", is_presented=True))
     await player.until(lambda: player.session.replay is not None)
@@ -96,11 +104,7 @@ async def branch_at_first_slide(player):
 
 @pytest.mark.parametrize(("has_account", "key"), [(False, "f"), (True, "f"), (True, "s"), (True, "]")])
 async def test_a_branch_shows_the_storys_account_until_the_presenter_turns_to_their_own(tmp_path, has_account, key):
-    story = build_session("quiet", 1, None)
-    story.simulation.run_until(10 * SECOND)
-    location = Location("wallet", f"address {story.simulation.world.faucet.address.hex()}", label="Maya")
-    story.bookmarks.add(put_location(Bookmark(5 * SECOND, "Her coins"), location))
-    save_session(Saves(get_saves()), story, "talk")
+    save_mayas_story()
     async with play(tmp_path, (120, 36), ("network", "wallet")) as player:
         if has_account:
             player.app.wallets.take_account()
@@ -108,6 +112,17 @@ async def test_a_branch_shows_the_storys_account_until_the_presenter_turns_to_th
         await player.see("Maya · read-only", "the story's account")
         await player.press(key)
         await player.see("Throwaway · unlocked")
+
+
+async def test_a_branch_before_the_first_caption_shows_the_storys_account(tmp_path):
+    save_mayas_story()
+    async with play(tmp_path, (120, 36), ("network", "wallet")) as player:
+        player.app.open_run(Source("save", "talk", is_presented=True))
+        await player.until(lambda: player.session.replay is not None)
+        await player.press("B")
+        await player.until(lambda: player.session.is_at_work)
+        await player.press("3")
+        await player.see("Maya · read-only")
 
 
 async def test_a_branch_keeps_the_block_of_its_slide(tmp_path):
