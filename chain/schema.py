@@ -13,15 +13,17 @@ from collections.abc import Callable
 from contextlib import suppress
 from datetime import time
 from decimal import Decimal
-from functools import partial
 from typing import Any, Final, NamedTuple
 
 import msgspec
 from msgspec import inspect as types
 
 from chain.errors import InvalidInput, InvalidScenario, KeyMistake, Mistake, format_value
+from chain.schema_types import describe as describe  # noqa: PLC0414 (a released name)
+from chain.schema_types import format_count, get_names, list_members, needs_own_sentence, phrase_type, unwrap
 from chain.units import Span, parse_span
-from chain.wording import MAX_LISTED, SPANS, join_choices, offer_choices, offer_nearest, phrase_span, quote_value
+from chain.wording import MAX_LISTED, join_choices, offer_choices, offer_nearest, quote_value
+from chain.wording import SPANS as SPANS  # noqa: PLC0414 (a released name)
 
 MISSING = "(missing)"
 MAX_PARTS = 20
@@ -69,116 +71,17 @@ def suggest(value: object, names: list[str]) -> str:
     return f" (did you mean {near[0]}?)" if near else ""
 
 
-def describe(info: types.Type) -> str:
-    """Return ``allowed`` for a type, which can enter digests. ``Meta(description=…)`` replaces the words."""
-    match info:
-        case types.Metadata():
-            return _get_description(info) or describe(info.type)
-        case types.IntType():
-            return "a whole number" + _describe_range(info)
-        case types.FloatType():
-            return "a number" + _describe_range(info)
-        case types.BoolType():
-            return "true or false"
-        case types.StrType():
-            pattern = f" that matches {info.pattern}" if info.pattern else ""
-            return "a text in quotes" + _describe_length(info, "letter", "letters") + pattern
-        case types.BytesType():
-            return "bytes, written as base64 in quotes" + _describe_length(info, "byte", "bytes")
-        case types.LiteralType():
-            return ", ".join(map(str, info.values))
-        case types.VarTupleType():
-            return f"a list{_describe_length(info, 'entry', 'entries')}, each entry {describe(info.item_type)}"
-        case types.TupleType():
-            return f"a list of {len(info.item_types)}: {'; '.join(map(describe, info.item_types))}"
-        case types.CustomType() if info.cls is Span:
-            return SPANS
-        case types.StructType():
-            return f"a table with the keys {', '.join(_get_names(info))}"
-        case types.UnionType():
-            return ", ".join(_get_names(info)) or " or ".join(map(describe, _list_members(info)))
-    return "a table"
-
-
-def _phrase(info: types.Type, *, is_in_file: bool) -> str:
-    """Return what a type allows as people read it after “must be”. Only files need quotes around their texts."""
-    phrase = partial(_phrase, is_in_file=is_in_file)
-    quotes = " in quotes" if is_in_file else ""
-    match info:
-        case types.Metadata():
-            return _get_description(info) or phrase(info.type)
-        case types.StrType():
-            length = _count_length(info, "character", "characters")
-            pattern = f" that matches {info.pattern}" if info.pattern else ""
-            return f"text{quotes} ({length}){pattern}" if length else f"text{quotes}{pattern}"
-        case types.BytesType():
-            return f"bytes, written as base64{quotes}" + _describe_length(info, "byte", "bytes")
-        case types.LiteralType():
-            return join_choices(_get_names(info))
-        case types.VarTupleType():
-            return f"a list{_describe_length(info, 'entry', 'entries')} in which each entry is {phrase(info.item_type)}"
-        case types.TupleType():
-            return f"a list of {len(info.item_types)}: {'; '.join(map(phrase, info.item_types))}"
-        case types.CustomType() if info.cls is Span:
-            return phrase_span(is_in_file=is_in_file)
-        case types.UnionType():
-            return join_choices(_get_names(info)) or " or ".join(map(phrase, _list_members(info)))
-    return describe(info)
-
-
-def _needs_own_sentence(info: types.Type) -> bool:
-    """Return whether the phrase of a type has so many parts that “, not …” would get lost after it."""
-    match info:
-        case types.Metadata():
-            return bool(_get_description(info)) or _needs_own_sentence(info.type)
-        case types.UnionType():
-            return not _get_names(info) and any(map(_needs_own_sentence, _list_members(info)))
-        case types.StrType():
-            return bool(info.pattern)
-    return isinstance(info, types.BytesType | types.VarTupleType | types.TupleType | types.StructType)
-
-
-def _get_description(info: types.Metadata) -> str:
-    return str((info.extra_json_schema or {}).get("description", ""))
-
-
-def _describe_range(info: types.IntType | types.FloatType) -> str:
-    if info.ge is not None and info.le is not None:
-        return f" from {info.ge} to {info.le}"
-    bounds = {"more than": info.gt, "at least": info.ge, "less than": info.lt, "at most": info.le}
-    words = " and ".join(f"{word} {bound}" for word, bound in bounds.items() if bound is not None)
-    return f" of {words}" if words else ""
-
-
-def _describe_length(info: types.StrType | types.BytesType | types.VarTupleType, one: str, many: str) -> str:
-    length = _count_length(info, one, many)
-    return f" with {length}" if length else ""
-
-
-def _count_length(info: types.StrType | types.BytesType | types.VarTupleType, one: str, many: str) -> str:
-    if info.max_length is None:
-        return f"at least {_count(info.min_length, one, many)}" if info.min_length else ""
-    longest = _count(info.max_length, one, many)
-    if info.min_length == info.max_length:
-        return longest
-    return f"{info.min_length} to {longest}" if info.min_length else f"at most {longest}"
-
-
-def _count(number: int, one: str, many: str) -> str:
-    return f"{number} {one if number == 1 else many}"
-
-
 def _describe_given(value: object, spelling: str | None, info: types.Type) -> str:
     """Name a refused value, so that it doesn't look like one that the type allows."""
     if isinstance(value, dict):
         return "a table"
     if isinstance(value, list | tuple):
-        return f"a list with {_count(len(value), 'entry', 'entries')}"
+        return f"a list with {format_count(len(value), 'entry', 'entries')}"
     if isinstance(value, bool):
         return str(value).lower()
     if spelling is None:
         return "such a long number" if isinstance(value, int) else format_value(str(value))
-    match _unwrap(info):
+    match unwrap(info):
         case types.StrType(max_length=int(longest)) if len(spelling) > longest:
             return f"{len(spelling)} characters long"
         case types.VarTupleType() | types.TupleType() | types.DictType() | types.StructType() if isinstance(value, str):
@@ -212,38 +115,12 @@ def _explain_comma(written: str, info: types.Type) -> str:
 # Types -----------------------------------------------------------------------------------------------------------
 
 
-def _get_names(info: types.Type) -> list[str]:
-    """Return the names that a type allows: its keys, values or commands."""
-    match info:
-        case types.StructType():
-            return [field.encode_name for field in info.fields]
-        case types.LiteralType():
-            return [str(value) for value in info.values]
-        case types.UnionType():
-            return [str(member.tag) for member in info.types if isinstance(member, types.StructType) and member.tag]
-    return []
-
-
-def _list_members(info: types.UnionType) -> list[types.Type]:
-    """Return the types of a union without None, which TOML writes by leaving the key out."""
-    return [member for member in info.types if not isinstance(member, types.NoneType)]
-
-
-def _unwrap(info: types.Type) -> types.Type:
-    """Return a type without its description, and without None."""
-    if isinstance(info, types.Metadata):
-        return _unwrap(info.type)
-    if isinstance(info, types.UnionType) and len(members := _list_members(info)) == 1:
-        return _unwrap(members[0])
-    return info
-
-
 def _find_home(name: str, layout: type) -> str:
     """Return the only table of a layout that has a key, or an empty string."""
     info = types.type_info(layout)
     assert isinstance(info, types.StructType)
     tables = [field for field in info.fields if isinstance(field.type, types.StructType)]
-    homes = [table.encode_name for table in tables if name in _get_names(table.type)]
+    homes = [table.encode_name for table in tables if name in get_names(table.type)]
     return homes[0] if len(homes) == 1 else ""
 
 
@@ -373,10 +250,10 @@ class Conversion:
 
     def convert(self, value: Any, info: types.Type, key: str) -> Any:
         """Return the typed value at a key. With mistakes, it is FAULTY, or is or contains an Incomplete."""
-        inner = _unwrap(info)
+        inner = unwrap(info)
         if isinstance(inner, types.AnyType) or (value is None and getattr(info, "includes_none", False)):
             return value
-        members = _list_members(inner) if isinstance(inner, types.UnionType) else [inner]
+        members = list_members(inner) if isinstance(inner, types.UnionType) else [inner]
         for member in members:
             match member, value:
                 case types.StructType(), dict():
@@ -387,7 +264,7 @@ class Conversion:
                     items = self._convert_list(value, [member.item_type] * len(value), key)
                     return items if _has_length(value, member) else self._refuse(value, info, key)
                 case types.VarTupleType(), str() if _has_length([value], member):
-                    if isinstance(_unwrap(member.item_type), types.StrType):
+                    if isinstance(unwrap(member.item_type), types.StrType):
                         self.obvious_forms[key] = value, (value,)
                         return self._convert_list([value], [member.item_type], key)
                 case types.TupleType(), list() | tuple() if len(value) == len(member.item_types):
@@ -405,9 +282,9 @@ class Conversion:
         return self._refuse(value, info, key)
 
     def _refuse(self, value: object, info: types.Type, key: str) -> Any:
-        inner = _unwrap(info)
-        choices = _get_names(inner) if isinstance(inner, types.LiteralType | types.UnionType) else []
-        phrase = _phrase(info, is_in_file=self._is_in_file)
+        inner = unwrap(info)
+        choices = get_names(inner) if isinstance(inner, types.LiteralType | types.UnionType) else []
+        phrase = phrase_type(info, is_in_file=self._is_in_file)
         mistake = KeyMistake(key, "", value, describe(info), phrase, choices=tuple(choices), is_key=True)
         allowed = mistake.allowed + suggest(value, choices)
         if choices and value == UNPARSED:  # probably one of them, without quotes
@@ -420,7 +297,7 @@ class Conversion:
 
     def _explain(self, mistake: Mistake, info: types.Type) -> str:
         """Return what is wrong with a value, as the rest of a sentence that begins with its key."""
-        inner = _unwrap(info)
+        inner = unwrap(info)
         key = mistake.key
         value = mistake.value
         is_span = isinstance(inner, types.CustomType) and inner.cls is Span
@@ -433,7 +310,7 @@ class Conversion:
             return f"{problem}. Write [[{header}]], with double brackets, before each entry."
         if key == "nodes" and isinstance(inner, types.StructType) and isinstance(value, int):
             return "is the name of a table. To set the number of nodes, use network.nodes."
-        if name == "command" and len(commands := _get_names(inner)) > MAX_LISTED:
+        if name == "command" and len(commands := get_names(inner)) > MAX_LISTED:
             return _explain_command(value, given, commands)
         if value == UNPARSED and is_span:
             return f'must be a time with units, in quotes, as in {name} = "15s".'
@@ -446,7 +323,7 @@ class Conversion:
         if value == UNPARSED:
             is_choice = isinstance(inner, types.LiteralType)
             return f"must be {mistake.phrase}, in quotes" if is_choice else f"must be {mistake.phrase}"
-        if given and _needs_own_sentence(info):
+        if given and needs_own_sentence(info):
             return f"can't be {given}. It must be {mistake.phrase}."
         return mistake.state_requirement(given, is_in_file=self._is_in_file)
 
@@ -463,7 +340,7 @@ class Conversion:
         if isinstance(info, types.StructType):
             return self._convert_struct(table, info, key)
         assert isinstance(info, types.UnionType)
-        members = {member.tag: member for member in _list_members(info) if isinstance(member, types.StructType)}
+        members = {member.tag: member for member in list_members(info) if isinstance(member, types.StructType)}
         if None in members:  # the union's only struct needs no tag
             return self._convert_struct(table, members[None], key)
         tag_field = next(iter(members.values())).tag_field
@@ -494,7 +371,7 @@ class Conversion:
 
     def _report_unknown_keys(self, table: dict[str, Any], info: types.StructType, key: str) -> set[str]:
         """Return the keys that the unknown ones were probably meant to be."""
-        names = _get_names(info)
+        names = get_names(info)
         meant = set()
         for name in table:
             if info.forbid_unknown_fields and name not in names and name != info.tag_field:

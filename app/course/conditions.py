@@ -183,10 +183,8 @@ def _compile_call(name: str, arguments: list[Expression]) -> Expression:
     measurements = list_measurements()
     if name not in measurements:
         allowed = f"one on the manual's page of measurements{suggest(name, list(measurements))}"
-        sentence = (
-            f"The measurement can't be {quote_value(name)}. It must be one on the manual's page of measurements. "
-            f"{offer_nearest(name, [*measurements])}"
-        ).rstrip()
+        offer = offer_nearest(name, [*measurements])
+        sentence = f"There is no measurement {quote_value(name)}. {offer}" if offer else ""
         raise InvalidInput("measurement", name, allowed, sentence=sentence)
     measure = measurements[name]
     try:

@@ -55,7 +55,7 @@ def roll_die(name: str, die: Die, seed: int, earlier: Mapping[str, str]) -> dict
     count = faces.stop - faces.start if isinstance(faces, range) else len(faces)  # len has 32 bits in a browser
     hands = _list_hands(name)
     if len(hands) > count:
-        sentence = f"'{name}' has {len(hands)} names, but can have at most {count}, one for each face."
+        sentence = f"There are {len(hands)} names, but there can be at most one for each face: {count}."
         raise InvalidInput(name, f"{len(hands)} names", f"at most one for each face: {count}", sentence=sentence)
     shown: dict[str, str] = {}
     taken: list[int] = []

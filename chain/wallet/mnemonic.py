@@ -146,8 +146,10 @@ def build_phrase(entropy: bytes, language: str = "english") -> Secret[str]:
     Raises InvalidInput for other lengths or an unknown language.
     """
     if len(entropy) not in ENTROPY_BYTES:
-        phrase = f"{join_choices([*map(str, ENTROPY_BYTES)])} bytes"
-        raise InvalidInput("entropy length", len(entropy), ", ".join(map(str, ENTROPY_BYTES)) + " bytes", phrase=phrase)
+        lengths = f"{join_choices([*map(str, ENTROPY_BYTES)])} bytes"
+        raise InvalidInput(
+            "entropy length", len(entropy), ", ".join(map(str, ENTROPY_BYTES)) + " bytes", phrase=lengths
+        )
     get_word_list(language)
     phrase = Mnemonic(language).to_mnemonic(entropy)
     return Secret(unicodedata.normalize("NFC", phrase))  # terminals render composed accents and syllables correctly

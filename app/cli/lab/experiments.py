@@ -67,7 +67,7 @@ from chain.replay import record
 from chain.scenario import apply_settings, build
 from chain.schema import suggest
 from chain.units import Span, TimeUs, parse_span
-from chain.wording import offer_choices, quote_value
+from chain.wording import offer_nearest, quote_value
 
 PROGRESS_STEPS = 1000
 SHIPPED = {"scaling": ("network.block_bytes=250000,1000000,4000000", "consensus.interval=600s,150s,60s,30s,15s")}
@@ -228,12 +228,10 @@ def sweep_settings(
         plot = choose_plot(described, varied)
     x, _, y = plot.partition(",")
     if unknown := [column for column in (x, y) if column not in columns]:
-        sentence = (
-            f"There is no column {quote_value(unknown[0])}. Plot two columns. {offer_choices(unknown[0], columns)}"
-        )
-        raise InvalidInput(
-            "--plot", plot, f"two of {', '.join(columns)}{suggest(unknown[0], columns)}", sentence=sentence
-        )
+        allowed = f"two of {', '.join(columns)}{suggest(unknown[0], columns)}"
+        nearest = offer_nearest(unknown[0], columns)
+        sentence = f"There is no column {quote_value(unknown[0])}. {nearest}" if nearest else ""
+        raise InvalidInput("--plot", plot, allowed, sentence=sentence, is_key=True)
     combinations = [apply_settings(described, dict(trial.settings)) for trial in trials if trial.seed == 1]
     idle = note_idle_keys(settings, described, combinations, varied)
     note_file_keys(file_keys, combinations, [*settings, *varied])

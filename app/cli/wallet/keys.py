@@ -98,12 +98,12 @@ def create_wallet(
     A terminal shows the words once, so that you can write them down. Otherwise, add --show-words to print them.
     """
     if language not in BIP39_LANGUAGES:
-        phrase = f"{join_choices([*BIP39_LANGUAGES])} (other wallets cannot read these words)"
+        readable = f"{join_choices([*BIP39_LANGUAGES])} (other wallets cannot read these words)"
         raise InvalidInput(
             "language",
             language,
             f"{', '.join(BIP39_LANGUAGES)}; other wallets cannot read these words",
-            phrase=phrase,
+            phrase=readable,
         )
     keystore = choose_keystore(name, force)
     check_label(label)

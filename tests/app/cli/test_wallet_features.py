@@ -105,7 +105,7 @@ def test_derives_keys_at_the_paths_of_other_wallets(do: Do, check_failure: Check
         chainroom("wallet", "--wallet", "A", "address", "--new", "Next", "--password-stdin", stdin=PASSWORD),
         "leads to one account",
     )
-    check_failure(chainroom("wallet", "restore", "--name", "C", "--preset", "doge"), "--preset ")
+    check_failure(chainroom("wallet", "restore", "--name", "C", "--preset", "doge"), "--preset must be")
 
 
 def test_wallets_are_chosen_renamed_and_deleted(

@@ -69,7 +69,7 @@ def test_refuses_a_repeated_or_malformed_id(tmp_path: Path, faulty: str, reason:
 
 def test_reports_all_mistakes_at_once_without_their_consequences(tmp_path: Path) -> None:
     changes = [
-        ("seed = 3", 'scenario = "../nowhere"', "There is no scenario '../nowhere'"),
+        ("seed = 3", 'scenario = "../nowhere"', "scenario: There is no scenario '../nowhere'"),
         ("right = 2", "right = 4", "question.right: there is no answer 4"),
         ('button = "Stop members"', 'buton = "Stop members"', "step 1, buton is not a known key"),
         ('key = "last"', 'key = "LAST"', "step 1, input 1, key "),

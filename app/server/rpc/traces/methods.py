@@ -50,7 +50,7 @@ def _choose_tracer(caller: Caller, reader: ChainReader, given: Table | None) -> 
     if timeout_s is None:
         timeout_s = PATIENCE_S
     if timeout_s > PATIENCE_S and not caller.service.keys:
-        phrase = f"at most {PATIENCE_S}s (except on a development chain)"
+        phrase = f"up to {PATIENCE_S}s (except on a development chain)"
         raise InvalidInput(
             "timeout", options.timeout, f"up to {PATIENCE_S}s, except on a development chain", phrase=phrase
         )
