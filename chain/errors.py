@@ -49,20 +49,29 @@ from chain.wording import (
 from chain.wording import format_value as format_value  # noqa: PLC0414 (a released name)
 
 
-class Mistake(NamedTuple):
-    """One of the things that are wrong with an input."""
-
+class _MistakeFields(NamedTuple):
     key: str
     """Where it is, such as ``network.nodes``; empty for the input as a whole."""
     reason: str
     value: object = ""
     allowed: str = ""
-    phrase: str = ""
+
+
+class Mistake(_MistakeFields):
+    """One of the things that are wrong with an input. Programs unpack its four fields, so the others are attributes."""
+
+    phrase = ""
     """What people read in place of ``allowed``."""
     choices: tuple[str, ...] = ()
     """The allowed values, if any one of them will do."""
-    is_key: bool = False
+    is_key = False
     """Whether ``key`` is spelled as users type it, such as ``drag``. If not, it is a noun, such as ``amount``."""
+
+    def _replace(self, **changes: Any) -> Self:
+        """Return a copy with other fields or attributes."""
+        copy = self._make(changes.pop(name, value) for name, value in zip(self._fields, self, strict=True))
+        vars(copy).update(vars(self) | changes)
+        return copy
 
     def __str__(self) -> str:
         return f"{self.key}: {self.reason}" if self.key else self.reason
@@ -181,9 +190,8 @@ class InvalidInput(ChainroomError):
             self.is_key = is_key
         reason = _format_reason(value, self.allowed)
         kind = ExplainedMistake if sentence else WrongValue
-        self._mistakes = [
-            kind(thing, sentence or reason, value, self.allowed, phrase=phrase, choices=names, is_key=self.is_key)
-        ]
+        mistake = kind(thing, sentence or reason, value, self.allowed)
+        self._mistakes = [mistake._replace(phrase=phrase, choices=names, is_key=self.is_key)]
         super().__init__(f"{thing}: {reason}")
 
     @classmethod

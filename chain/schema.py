@@ -285,7 +285,9 @@ class Conversion:
         inner = unwrap(info)
         choices = get_names(inner) if isinstance(inner, types.LiteralType | types.UnionType) else []
         phrase = phrase_type(info, is_in_file=self._is_in_file)
-        mistake = KeyMistake(key, "", value, describe(info), phrase, choices=tuple(choices), is_key=True)
+        mistake = KeyMistake(key, "", value, describe(info))._replace(
+            phrase=phrase, choices=tuple(choices), is_key=True
+        )
         allowed = mistake.allowed + suggest(value, choices)
         if choices and value == UNPARSED:  # probably one of them, without quotes
             allowed += ", in quotes"
@@ -379,7 +381,8 @@ class Conversion:
                 meant.update(difflib.get_close_matches(word, names, 1))
                 allowed = ", ".join(names) or "no other keys"
                 reason = self._explain_unknown_key(name, names, key)
-                self._report(UnknownKey(join_key(key, name), reason, name, allowed, choices=tuple(names), is_key=True))
+                mistake = UnknownKey(join_key(key, name), reason, name, allowed)
+                self._report(mistake._replace(choices=tuple(names), is_key=True))
         return meant
 
     def _explain_unknown_key(self, name: object, names: list[str], table_key: str) -> str:

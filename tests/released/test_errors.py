@@ -5,6 +5,7 @@ import pickle
 import pytest
 
 import chainroom
+from chain.errors import InvalidInput
 from chainroom.errors import InvalidAddress, InvalidScenario
 
 EVENT = '[[event]]\nat = "1m"\n'
@@ -66,3 +67,11 @@ def test_a_shortened_address_has_the_attributes_of_any_other_that_is_too_short(t
     with pytest.raises(InvalidAddress, match="shortened address") as caught:
         chainroom.decode_address(text)
     assert (caught.value.thing, caught.value.value) == (thing, value)
+
+
+def test_a_mistake_still_unpacks_into_four_fields() -> None:
+    error = pickle.loads(pickle.dumps(InvalidInput("colour", "red", choices=["green", "blue"])))
+    [mistake] = error.list_mistakes()
+    key, _, value, allowed = mistake
+    assert (key, value, allowed) == ("colour", "red", "green, blue")
+    assert mistake._replace(key="shade").describe() == "The shade can't be 'red'. Choose green or blue."

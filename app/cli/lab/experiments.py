@@ -158,7 +158,7 @@ def sample_futures(run: str, at: str, until: str, count: int, as_json: bool, set
     at_us = TimeUs(parse_span(at))
     until_us = TimeUs(parse_span(until))
     if until_us <= at_us:
-        raise InvalidInput("--until", until, f"more than --at {at}", is_key=True)
+        raise click.ClickException(f"--until must be more than --at {at}, not {quote_value(until)}.")
     document = json.dumps(_read_run(run, settings)).encode()
     start = open_run(document, at_us)()
     found = []

@@ -84,8 +84,6 @@ def refuse(given: Given, label: str, mistake: Mistake) -> str:
         return mistake.describe(label)
     if correction := offer_correction(given):
         return f"{label or mistake.subject} can't be {quote_value(given.typed) or 'empty'}. {correction}"
-    if " --" in mistake.allowed:  # it depends on another option, which a fixed example can't follow
-        return mistake.describe(label)
     return f"{mistake.describe(label)} {give_example(given)}".rstrip()
 
 

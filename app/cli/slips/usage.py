@@ -154,7 +154,7 @@ def _explain_value(error: click.BadParameter, parameter: click.Parameter, line: 
     allowed = describe_number(parameter.type)
     choices = tuple(getattr(parameter.type, "choices", ()))
     if refused and (allowed or choices):
-        return refuse(given, label, WrongValue(label, "", given.typed, allowed, choices=choices))
+        return refuse(given, label, WrongValue(label, "", given.typed, allowed)._replace(choices=choices))
     if refused:
         return refuse(given, label, Mistake(label, error.message))
     return f"{label}: {error.message.rstrip('.')}. {give_example(given)}".rstrip()

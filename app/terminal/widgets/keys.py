@@ -1,6 +1,7 @@
 """Key bindings of widgets, and texts that press a key or close a dialog when they are clicked."""
 
 import re
+from collections.abc import Iterable
 from typing import Final
 
 from textual.binding import Binding
@@ -46,6 +47,11 @@ def build_way_back(text: str, action: str = "screen.close") -> Content:
 def build_key_link(text: str, key: str) -> Content:
     """Return plain ``text`` that presses ``key`` when it is clicked."""
     return build_way_back(text, f"app.simulate_key({key!r})")
+
+
+def build_key_links(links: Iterable[tuple[str, str]]) -> Content:
+    """Return hints for a frame, from pairs of a text and the key that a click on it presses."""
+    return Content(" ").join(build_key_link(text, key) for text, key in links)
 
 
 def link_keys(text: str, action: str = "app.press") -> Content:

@@ -12,6 +12,7 @@ from app.base.formatting import plural
 from app.base.glyphs import ATTACK, RISING
 from app.base.models import Tone
 from app.base.text import clean, clip, cut, set_in, wrap
+from app.terminal.shell.program import Program
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.charts import LineChart
 from app.terminal.widgets.keys import bind
@@ -63,6 +64,7 @@ class MomentNote(Static):
 class VerdictPanel(CanvasWidget, can_focus=True):
     """The verdict and further findings. Enter opens the blocks of the selected one."""
 
+    app: Program
     BINDINGS = [
         bind("up", "move(-1)", "table.up", "Choose the row above"),
         bind("down", "move(1)", "table.down", "Choose the row below"),
@@ -81,7 +83,7 @@ class VerdictPanel(CanvasWidget, can_focus=True):
         self.verdict = verdict
         self.cursor = min(self.cursor, len(self.findings) - 1)
         self.set_classes(f"-{verdict.tone}")
-        has_blocks = any(finding.blocks for finding in self.findings)
+        has_blocks = any(finding.blocks for finding in self.findings) and not self.app.is_for_audience
         self.border_subtitle = Content("▸ Press enter or click to see the blocks involved" if has_blocks else "")
         self.refresh(layout=len(self._break_lines(self.size.width)) != old_height)
 

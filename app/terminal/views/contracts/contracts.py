@@ -40,7 +40,7 @@ from app.terminal.views.contracts.story import StoryPanel
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
-from app.terminal.widgets.keys import bind, build_key_link
+from app.terminal.widgets.keys import bind, build_key_link, build_key_links
 from app.terminal.widgets.run_memory import LASTING, OfRun
 from app.terminal.widgets.source_view import SourceView
 from app.terminal.widgets.virtual_table import VirtualTable
@@ -180,8 +180,9 @@ class ContractsView(Panels, View):
         rows = [present.build_deployed_row(contract, state, self.app.ledger) for contract in self._deployed]
         table = self.query_one("#contracts-deployed", VirtualTable)
         table.show(len(rows), rows.__getitem__)
-        table.border_title = f"In this run {len(rows)} · enter to call" if rows else "In this run 0"
-        table.border_subtitle = build_key_link("d debug", "d") if rows else ""
+        has_hints = rows and not self.app.is_for_audience
+        table.border_title = f"In this run {len(rows)}" + (" · enter to call" if has_hints else "")
+        table.border_subtitle = build_key_link("d debug", "d") if has_hints else ""
         is_empty = not rows and self._panel != "story"  # a story's contracts will soon be there
         self.query_one("#contracts-library").set_class(is_empty, "entry")
         if self._is_fresh and self._deployed:
@@ -216,8 +217,9 @@ class ContractsView(Panels, View):
             rows.append((Cell(name.replace("_", " "), "text" if misfit is None else "muted"), mark))
         table = self.query_one("#contracts-library", VirtualTable)
         table.show(len(rows), rows.__getitem__)
-        table.border_title = f"Library {len(rows)} · enter to deploy"
-        table.border_subtitle = Content(" ").join(build_key_link(text, key) for text, key in LIBRARY_KEYS)
+        has_hints = not self.app.is_for_audience
+        table.border_title = f"Library {len(rows)}" + (" · enter to deploy" if has_hints else "")
+        table.border_subtitle = build_key_links(LIBRARY_KEYS if has_hints else ())
 
     def _show_chosen(self, state: State, holders: Holders) -> None:
         chosen = self.get_deployed()
@@ -272,7 +274,8 @@ class ContractsView(Panels, View):
             self._has_lists = True
             panel.show(OWN_CONTRACT if chosen else NOT_DEPLOYED)
         else:
-            panel.border_subtitle = Content(" · ").join([Content(story.title), *(() if self._has_lists else (LISTS,))])
+            hints = () if self._has_lists or self.app.is_for_audience else (LISTS,)
+            panel.border_subtitle = Content(" · ").join([Content(story.title), *hints])
             panel.show(story, has_audience=self._has_audience(session))
 
     def _has_audience(self, session: Session) -> bool:

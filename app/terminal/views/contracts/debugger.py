@@ -34,7 +34,7 @@ from app.terminal.shell.run_screen import RunScreen
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
-from app.terminal.widgets.keys import build_key_link
+from app.terminal.widgets.keys import build_key_links
 from app.terminal.widgets.line_picker import LinePicker
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.source_view import SourceView
@@ -142,7 +142,7 @@ class DebuggerScreen(Panels, RunScreen):
         self.query_one("#debugger-note").display = bool(self._note)
         view = self.query_one(SourceView)
         view.border_title = "Source"
-        view.border_subtitle = Content(" ").join(build_key_link(text, key) for text, key in KEYS)
+        view.border_subtitle = build_key_links(() if self.app.is_for_audience else KEYS)
         self.query_one(SourceView).focus()
         self.call_after_refresh(self._open)
 
