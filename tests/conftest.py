@@ -1,8 +1,8 @@
 """Fixtures for all tests: the program as a server, pages in Chromium at two sizes, and npm packages.
 
 Property tests have no deadline, because the machine may be busy. They use the same few examples every time, or many
-new ones with ``CHAINROOM_FULL=1``; a failure then prints how to repeat it. Where an example is a whole run or a long
-sequence, the profile ``stories`` has fewer.
+with ``CHAINROOM_FULL=1``. With ``CHAINROOM_SEARCH=1`` the examples are new, and a failure prints how to repeat it.
+Where an example is a whole run or a long sequence, the profile ``stories`` has fewer.
 """
 
 import asyncio
@@ -54,17 +54,18 @@ COLLECT_ABOVE = 1_000_000
 """New objects above which garbage is collected before the next test."""
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
+IS_SEARCH = bool(os.environ.get("CHAINROOM_SEARCH"))
 settings.register_profile(
     "chainroom",
     max_examples=200 if IS_FULL else 15,
-    derandomize=not IS_FULL,
+    derandomize=not IS_SEARCH,
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow],
     print_blob=True,
 )
 settings.register_profile("stories", settings.get_profile("chainroom"), max_examples=40 if IS_FULL else 5)
 settings.load_profile("chainroom")
-if not IS_FULL:  # Hypothesis would read all imported source for numbers and texts to try, so examples would vary
+if not IS_SEARCH:  # Hypothesis would read all imported source for numbers and texts to try, so examples would vary
     providers._get_local_constants = lambda: providers._local_constants
 
 TIERS = ("e2e", "ui", "statistics", "numba", "quick")

@@ -1,6 +1,7 @@
 """What a release depends on: its tag, its tests, and a program that reads its files alike on every system."""
 
 import re
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -8,6 +9,7 @@ import pytest
 from tests.conftest import IS_FULL, SLOW_TESTS
 from tests.released.releases import FILES, LATEST
 from tools import record_release
+from tools.check_chaos import RUNS, is_as_expected
 from tools.check_tag import find_problem
 from tools.find_slow_tests import GUARDS
 from tools.site.manual import write_manual
@@ -58,9 +60,28 @@ def test_the_workflow_tests_the_oldest_and_the_newest_python_and_every_promise()
 
 def test_the_workflow_checks_the_source_as_the_local_script_does() -> None:
     workflow = (ROOT / ".github/workflows/test.yml").read_text(encoding="utf-8")
-    checks = (ROOT / ".ci/run").read_text(encoding="utf-8").rpartition("\n\n")[2].replace("$bin/", "").splitlines()
+    stage = re.search(r"stage_source\(\) {\n(.*?)\n}", (ROOT / ".ci/run").read_text(encoding="utf-8"), re.DOTALL)[1]
+    checks = [line.strip().removeprefix("$bin/") for line in stage.splitlines()]
     assert "mypy" in checks
     assert [check for check in checks if f"- run: {check}\n" not in workflow] == []
+
+
+@pytest.mark.needs("Unix shells")
+def test_a_failed_stage_stops_at_its_error_and_cancels_no_other() -> None:
+    stages = "stage_one() { false; echo too far; }; stage_two() { echo reached; }"
+    script = f"set -euo pipefail; source .ci/stages; {stages}; run_stages one two"
+    done = subprocess.run(["bash", "-c", script], cwd=ROOT, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert "too far" not in done.stdout
+    assert re.search(r"reached\n\none +FAILED +\d+ s\ntwo +passed +\d+ s\n$", done.stdout)
+
+
+def test_the_known_failure_of_the_chaos_runs_hides_no_other() -> None:
+    known = {"protocol": "delegated-proof-of-stake", "check": "finality"}
+    assert is_as_expected({"runs": RUNS, "failures": [known]})
+    assert not is_as_expected({"runs": RUNS - 1, "failures": [known]})
+    for failures in ([known, known], [known | {"check": "supply"}], [known, known | {"protocol": "raft"}]):
+        assert not is_as_expected({"runs": RUNS, "failures": failures})
 
 
 def test_the_workflow_runs_the_walk_and_the_tests_that_cross_features() -> None:
