@@ -230,20 +230,14 @@ def _try_step(run: LessonRun, wrong: Wrong, solved_us: TimeUs) -> str:
 # Figures ---------------------------------------------------------------------------------------------------------
 
 
-def iter_surveys(lesson: Lesson, limit: int = MAX_PLAYED, seed: int | None = None) -> Iterator[Survey]:
-    """Play what can be entered in each step that has a figure. Raises FaultyLesson with the first problem."""
-    for solved in iter_solution(lesson, seed):
-        if not solved.progress.is_done and solved.progress.step.figure:
-            yield _survey_step(lesson, solved, limit)
-
-
 def survey_step(lesson: Lesson, number: int) -> Survey:
     """Play what can be entered on the figure of one step, which the solution must reach."""
     solved = next(run for run in iter_solution(lesson) if run.progress.number == number)
-    return _survey_step(lesson, solved, MAX_PLAYED)
+    return survey_figure(lesson, solved, MAX_PLAYED)
 
 
-def _survey_step(lesson: Lesson, solved: LessonRun, limit: int) -> Survey:
+def survey_figure(lesson: Lesson, solved: LessonRun, limit: int) -> Survey:
+    """Play up to ``limit`` entries on the figure of a run's step. Raises FaultyLesson with the first problem."""
     run = copy_run(lesson, solved)
     number = run.progress.number
     try:

@@ -246,8 +246,3 @@ class SourceSteps:
                 gas[line] = gas.get(line, 0) + max(trace.costs[step] - inner.get(step, 0), 0)
         self._gas[code] = gas
         return gas
-
-
-def find_revert_line(trace: Trace, find: FindArtifact) -> SourceLine | None:
-    """Return the line that made a message fail, in the innermost call that has a source. None if there is none."""
-    return SourceSteps(trace, find).failed_line

@@ -116,11 +116,6 @@ def compare_runs(*runs: Simulation) -> Generator[str | None, None, list[RunCours
     return courses
 
 
-def follow_payments(simulation: Simulation) -> Generator[str | None, None, RunCourse]:
-    """Return the course of one run's payments."""
-    return (yield from compare_runs(simulation))[0]
-
-
 def _run_ahead(courses: list[RunCourse]) -> Iterator[str | None]:
     """Run the copies side by side: past every fault that ends within the horizon, and then while a payment is open."""
     patience_us = max(get_patience_us(course.ahead) for course in courses)

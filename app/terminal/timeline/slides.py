@@ -12,19 +12,12 @@ from app.terminal.timeline.locations import PAGES, name_screen, show_location
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.workers import start_worker
 from app.timeline.locations import Location, read_location
-from app.timeline.slides import find_slide, go_to_slide, has_slides, is_watched, step_back, step_on
+from app.timeline.slides import find_slide, has_slides, is_watched, step_back, step_on
 from chain.replay import Bookmark
 
 STEPS: Final = dict(zip((spec.key for spec in list_directions(get_command("run.next-caption"))), (1, -1), strict=True))
 """The direction of each of the clicker's keys."""
 HINT_S: Final = 4.0
-
-
-async def show_slide(app: WalletProgram, slide: Bookmark) -> None:
-    """Stop at a caption, on its screen."""
-    go_to_slide(app.run_shown, slide)
-    await show_location(app, read_location(slide))
-    app.show()
 
 
 def _is_computed(session: Session) -> bool:

@@ -15,11 +15,12 @@ from app.course.catalogue import iter_lessons
 from app.course.glossary import find_terms
 from app.course.lesson import fill_lesson
 from app.course.public import FIGURE_KEYS
-from app.course.solving import MAX_PLAYED, iter_surveys
+from app.course.solving import MAX_PLAYED
 from app.course.subjects import import_subject
 from app.course.syllabus import read_short_path
 from app.figures.model import State
 from tests.app.figures.rewording import reword_figures
+from tests.helpers.surveys import iter_surveys
 
 LESSONS = {lesson.name: lesson for lesson in iter_lessons() if any(step.figure for step in lesson.step)}
 GALLERY = Path(__file__).parents[3] / "docs/figures.md"

@@ -2,12 +2,13 @@ import pytest
 
 from app.course.conditions import evaluate
 from app.course.gestures import build_moment, touch
-from app.course.solving import iter_solution, iter_surveys, play_entries
+from app.course.solving import iter_solution, play_entries
 from app.figures.model import COMMIT
 from app.terminal.figures import tally
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
 from tests.helpers.lesson_files import read_released
+from tests.helpers.surveys import iter_surveys
 
 MINERS = """
 begin = "1s"

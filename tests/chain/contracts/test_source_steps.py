@@ -11,7 +11,7 @@ from stage import ALICE, BOB, Contract, Stage
 from chain.contracts.artifact import Artifact, find_artifact, read_artifact, read_artifacts
 from chain.contracts.evm import Context, Message
 from chain.contracts.library import load_artifact
-from chain.contracts.source_steps import SourceSteps, find_revert_line
+from chain.contracts.source_steps import SourceSteps
 from chain.contracts.tracer import trace_message
 
 CREDIT = ["/* größer → */ balances[who] += amount;", "total += amount;", *["history.push(amount);"] * 2]
@@ -121,7 +121,7 @@ def test_follows_a_constructor_into_an_inherited_function(bank):
 )
 def test_finds_the_line_of_a_revert(bank, name, values, line):
     steps = trace_call(bank.bank, list(bank.artifacts.values()), name, *values)
-    assert str(find_revert_line(steps.trace, bank.find)) == line
+    assert str(SourceSteps(steps.trace, bank.find).failed_line) == line
 
 
 def test_a_panic_is_on_a_line_that_can_raise_it(bank):
@@ -129,12 +129,15 @@ def test_a_panic_is_on_a_line_that_can_raise_it(bank):
     artifact = bank.artifacts["Bank"]
     spans = {pc: span for pc, span in artifact.spans.items() if (span.file, span.line) != (0, 34)}
     steps = trace_call(bank.bank, [], "annotate", "empty")
-    assert str(find_revert_line(steps.trace, partial(find_artifact, [replace(artifact, spans=spans)]))) == "Bank.sol:34"
+    assert (
+        str(SourceSteps(steps.trace, partial(find_artifact, [replace(artifact, spans=spans)])).failed_line)
+        == "Bank.sol:34"
+    )
 
 
 def test_a_revert_without_source_is_on_the_line_of_the_call(bank):
     steps = trace_call(bank.bank, [], "deposit", 13)
-    assert str(find_revert_line(steps.trace, partial(find_artifact, [bank.artifacts["Bank"]]))) == "Bank.sol:21"
+    assert str(SourceSteps(steps.trace, partial(find_artifact, [bank.artifacts["Bank"]])).failed_line) == "Bank.sol:21"
 
 
 def test_a_write_that_cannot_be_located_is_unmapped():
@@ -181,7 +184,7 @@ def test_follows_vyper_into_a_module():
     assert steps.find_values(writes[1])[0].path == ("tally.count",)
     assert [str(entry.function) for entry in steps.iter_stack(writes[1].step)] == ["tally._add", "jar.put"]
     failed = trace_call(contract, [jar], "put", 13).trace
-    assert str(find_revert_line(failed, partial(find_artifact, [jar]))) == "tally.vy:7"
+    assert str(SourceSteps(failed, partial(find_artifact, [jar])).failed_line) == "tally.vy:7"
 
 
 def test_a_module_without_source_is_unmapped():

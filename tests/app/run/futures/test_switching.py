@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
-from app.run.futures.payment_comparison import follow_payments
+from app.run.futures.payment_comparison import compare_runs
 from app.run.futures.switching import ProtocolSwitch
 from app.run.new_run import set_protocol
 from app.run.payments.signing import sign, sign_action
@@ -82,7 +82,7 @@ def test_a_payment_becomes_final_under_the_other_protocol(before: str, after: st
     run = switch(original, after).simulation
     assert (run.world.consensus.name, original.compute_digest()) == (after, digest)
     assert get_balance(run, USER.address) > 0
-    courses = [finish(follow_payments(simulation)) for simulation in (original, run)]
+    courses = [finish(compare_runs(simulation))[0] for simulation in (original, run)]
     assert len(courses[0].payments.keys() & courses[1].payments.keys()) == 2
     assert {payment.final_us == NEVER for payment in courses[1].payments.values()} == {is_never_final(run.world)}
     replay = Replay(record(run))
@@ -93,10 +93,10 @@ def test_a_payment_becomes_final_under_the_other_protocol(before: str, after: st
 
 def test_a_forecast_is_what_then_happens() -> None:
     run = pay("tendermint")
-    forecast = finish(follow_payments(run)).payments
+    forecast = finish(compare_runs(run))[0].payments
     assert any(payment.final_us > run.now_us for payment in forecast.values())
     run.run_until(run.now_us + 60 * SECOND)
-    assert finish(follow_payments(run)).payments == forecast
+    assert finish(compare_runs(run))[0].payments == forecast
 
 
 def test_keeps_faults_and_names_what_is_left_out() -> None:

@@ -14,7 +14,6 @@ from app.terminal.main_screen import TABS
 from app.terminal.shell.next_slice import is_slice_due
 from app.terminal.shell.program import Program
 from app.terminal.timeline.locations import PAGES, find_location, show_location
-from app.terminal.timeline.slides import show_slide
 from app.terminal.views.contracts.contracts import PANELS
 from app.terminal.widgets.caption_bar import CaptionBar
 from app.timeline.locations import Location
@@ -24,6 +23,7 @@ from chain.scenario import apply_settings, build
 from chain.simulation.commands import Heal, MineBlock, RequestCoins
 from chain.units import COIN
 from tests.helpers.caption_walk import read_screen, walk_captions
+from tests.helpers.slides import show_slide
 
 pytestmark = pytest.mark.crossing
 
