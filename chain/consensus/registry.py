@@ -4,12 +4,14 @@ To ship a protocol file with chainroom:
 
 1. Move it into this folder, import from ``chain``, and list it below. It then has to supply what a file gets for free:
    a field ``protocol`` in ``Parameters``; in each agent, an attribute ``rules`` and a method ``copy`` that copies its
-   containers; and ``Rules.wakes_agents``, if the agents have ``on_block``.
+   containers; and ``Rules.wakes_agents``, if the agents have ``on_block``. A message whose bytes equal an earlier
+   one's is now dropped, so give each kind of message ``tag=True``, and a field for its sender and its round.
 2. Describe it in app/run/protocols/NAME.py, as raft.py there does, and in docs/protocols/NAME.md. If its rules
    require a block to name its validator's account, set ``has_fixed_coinbase`` there.
 3. In app/terminal/shell/rules.toml, explain its own rules, and add its sentence to ``consensus/fork-choice`` and
    ``consensus/finality``.
-4. Run ``python tools/generate.py``, and ``pytest -k NAME``: many tests run once for each protocol.
+4. Run ``python tools/generate.py``, and ``pytest -k NAME``: many tests run once for each protocol. Also plant a bug
+   in it, in tests/chain/lab/chaos/planted_bugs.py.
 """
 
 from collections.abc import Callable
