@@ -37,7 +37,7 @@ from chain.simulation.simulation import Simulation
 from chain.simulation.world import Actor, WorldSetup
 from chain.toml_reader import TomlReader
 from chain.units import COIN, COIN_DECIMALS, Address, NodeId, Span, TimeUs
-from chain.wording import describe_unknown_node, format_value
+from chain.wording import describe_unknown_node, format_value, quote_value
 from chain.work import KEY_WORK, spend
 
 FAUCET_COINS = 10_000_000
@@ -376,7 +376,10 @@ def _read_consensus(reader: TomlReader, table: dict[str, Any], rules_version: in
         protocol = registry.find_loaded(protocol)
     elif isinstance(protocol, str) and protocol.endswith(".py"):
         allowed = "a protocol's name. Files are loaded only by --protocol, --set or chainroom.load_protocol"
-        sentence = "Give a protocol's name here. Files are loaded only by --protocol, --set or chainroom.load_protocol."
+        sentence = (
+            f"Give a protocol's name, not the file {quote_value(protocol)}. "
+            "Files are loaded only by --protocol, --set or chainroom.load_protocol."
+        )
         raise InvalidScenario("consensus.protocol", protocol, allowed, sentence=sentence)
     protocol = reader.convert(protocol, names, "consensus.protocol")
     kind = registry.PROTOCOLS[protocol].parameters
