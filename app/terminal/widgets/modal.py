@@ -61,13 +61,17 @@ class Modal(Phased, ModalScreen[ScreenResultType]):
             wanted = room if width is None or width.is_fraction else int(width.resolve(size, size))
             box.styles.min_width = box.styles.max_width = fit_width(wanted, room)
         arranged = super().arrange(size)
-        placements = [self._position(part, size) if _is_box(part.widget) else part for part in arranged.placements]
+        notice_rows = arranged.scroll_spacing.bottom
+        placements = [
+            self._position(part, size, notice_rows) if _is_box(part.widget) else part for part in arranged.placements
+        ]
         return DockArrangeResult(placements, arranged.widgets, arranged.scroll_spacing)
 
-    def _position(self, box: WidgetPlacement, window: Size) -> WidgetPlacement:
-        """Move or stretch a box. It covers the key line only if it needs every row."""
+    def _position(self, box: WidgetPlacement, window: Size, notice_rows: int) -> WidgetPlacement:
+        """Move or stretch a box. It stays above the notices, and covers the key line only if it needs every row."""
         x, y, width, height = box.region.translate(box.offset)
-        rows = window.height if height >= window.height else window.height - self._count_key_rows()
+        key_rows = 0 if height >= window.height else self._count_key_rows()
+        rows = window.height - max(key_rows, notice_rows)
         x, width = _fit_span(x, width, window.width - box.margin.right, MARGIN_COLUMNS)
         margin = MARGIN_ROWS + (width == window.width)  # or the top of a panel would look like a second frame
         y, height = _fit_span(y, height, rows, margin)

@@ -61,6 +61,17 @@ async def test_a_dialog_has_a_real_margin_or_none_in_every_window(tmp_path: Path
             assert not find_slivers(player), player.text
 
 
+@pytest.mark.parametrize(("key", "button"), [("o", "[↵] Open"), ("N", "[ctrl+s] Begin")])
+async def test_a_notice_covers_no_button_of_a_dialog(tmp_path: Path, key: str, button: str) -> None:
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        await player.press("escape", key)
+        await player.see(button)
+        player.app.show_notice("A notice of several rows. " * 8, "warning")
+        await player.see("A notice of several rows.")
+        assert button in player.text
+        assert not player.app.screen.max_scroll_y
+
+
 def read_description(player: Player) -> str:
     region = player.app.screen.query_one(Description).content_region
     rows = player.text.splitlines()[region.y : region.bottom]
