@@ -34,7 +34,7 @@ class KeyButton(Button):
     KeyButton > .key-button--key { color: $accent; text-style: bold; }
     KeyButton:hover { background-tint: $foreground 12%; }
     KeyButton.-active { tint: $background 30%; }
-    KeyButton:focus { text-style: bold underline; }
+    KeyButton:focus { text-style: bold; }
     KeyButton:focus, KeyButton.-primary { background: $primary; color: auto; }
     KeyButton.-warning { background: $warning; color: auto; }
     KeyButton.-error { background: $error; color: auto; }
@@ -79,6 +79,8 @@ class KeyButton(Button):
         """Draw the key in its colour. On a filled or disabled button, that wouldn't be legible, so it is only bold."""
         label = Content.from_text(self.label)
         key_length = len(label.plain.removesuffix(self.title).rstrip()) if self.key else 0
+        if self.has_focus:
+            label = label.stylize("underline")  # in CSS, it would also cross the empty rows of a tall button
         is_filled = self.styles.auto_color
         key_style = self.get_visual_style("key-button--key", partial=True)
         return label.stylize("bold" if is_filled or self.disabled else key_style, 0, key_length)
