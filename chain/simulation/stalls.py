@@ -134,12 +134,13 @@ class _Judge:
     def _lacked_votes(self, pause: Pause) -> bool:
         """Return whether too few votes had arrived at the end of an epoch or turn whose votes could have ended a pause.
 
-        The first of these ends as the pause begins, since Gasper needs two good epochs in a row.
+        The first of these ends as the pause begins, since Gasper needs two good epochs in a row. The last ends with
+        the pause, which late votes can end during a split.
         """
         step_us = self._usual_us
         first_us = pause.gap.since_us + pause.pace.usual_us - step_us
         first_end_us = max(1, -(-first_us // step_us)) * step_us
-        return any(map(self._had_too_few_votes, range(first_end_us, pause.gap.until_us, step_us)))
+        return any(map(self._had_too_few_votes, range(first_end_us, pause.gap.until_us + 1, step_us)))
 
     def _had_too_few_votes(self, end_us: int) -> bool:
         """Return whether the round that ends at a time lacked votes. One that isn't due yet counts if it can come."""

@@ -103,10 +103,19 @@ def _describe_halts(verdict: Verdict, kind: str) -> str:
     if not halts:
         return ""
     words = _HALT_WORDS[kind]
-    lead = words.ongoing if halts[-1]["is_ongoing"] else words.over
+    latest = halts[-1]
+    longest = find_longest(halts)
+    lead = words.ongoing if latest["is_ongoing"] else words.over
+    if latest["is_ongoing"] and latest is not longest:
+        sentences = [
+            f"{lead}: {words.lack} for {_describe_longest([latest])}.",
+            f"Earlier, that lasted {_describe_longest(halts)}.",
+        ]
+    else:
+        sentences = [f"{lead}: {words.lack} for {_describe_longest(halts)}."]
     pauses = verdict.get("notes", {}).get("finality_pauses", ())
-    usual = [describe_usual(pause) for pause in pauses if _is_same(pause, find_longest(halts))]
-    return " ".join([f"{lead}: {words.lack} for {_describe_longest(halts)}.", *usual])
+    sentences += [describe_usual(pause) for pause in pauses if _is_same(pause, longest)]
+    return " ".join(sentences)
 
 
 def _describe_longest(periods: Sequence[Period]) -> str:
@@ -142,7 +151,8 @@ def _iter_liveness_notes(verdict: Verdict) -> Iterator[str]:
         longest = format_seconds(notes["longest_wait_seconds"])
         yield f"{payments} still waiting after {MANY_BLOCKS} or more blocks. The longest wait was {longest}."
     if seconds := notes["late_finality_seconds"]:
-        yield f"Finality was late: it trailed the chain by up to {format_seconds(seconds)}."
+        scope = "apart from long pauses, " if notes["finality_pauses"] else ""
+        yield f"Finality was late: {scope}it trailed the chain by up to {format_seconds(seconds)}."
     if pauses := [pause for pause in notes["finality_pauses"] if not _is_halt(verdict, pause)]:
         yield f"Finality paused for {_describe_longest(pauses)}. {describe_usual(find_longest(pauses))}"
 

@@ -145,6 +145,17 @@ def test_an_even_split_that_costs_an_epoch_stays_stuck_after_the_recovery(seed):
     assert stall["seconds"] >= 640
 
 
+def test_a_stall_that_late_votes_end_during_a_split_stays_in_the_halts():
+    settings = {"consensus.protocol": "proof-of-stake", "network.nodes": 6, "ledger.chain_id": 1}
+    settings["event"] = [{"at": "22m", "command": "partition", "where": "half", "for": "10m"}]
+    run = chainroom.build(chainroom.apply_settings(chainroom.load_scenario("", "pauses"), settings), 1)
+    assert [stall["from_seconds"] for stall in list_stalls(judge(run, 1860))] == [0]
+    verdict = judge(run, 2400)
+    assert [stall["from_seconds"] for stall in list_stalls(verdict)] == [0, 1920]
+    [failure] = describe_failures(verdict)
+    assert "for 8 min 00 s, from 00:32:00 to the end. Earlier, that lasted 32 min 00 s, from 00:00:00" in failure
+
+
 @pytest.mark.parametrize("kind", ["silence", "lag"])
 @pytest.mark.parametrize("protocol", ["proof-of-stake", "delegated-proof-of-stake"])
 def test_connected_validators_whose_votes_are_missing_make_no_quorum(protocol, kind):
