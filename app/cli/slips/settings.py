@@ -115,7 +115,7 @@ def _list_meant(key: str, value: str) -> list[str]:
     elif choices := _list_choices(key):
         near = correct_name(value, choices)
     else:
-        near = [value.replace(",", ".")]
+        near = [value.replace(",", "."), f"[{value}]"]
     return [other for other in near if is_setting(f"{key}={other}")]
 
 

@@ -140,10 +140,11 @@ def _several(correct: Correct, separator: str = ",") -> Correct:
 
 
 def _correct_fault(text: str) -> list[str]:
-    """Add the missing time, and correct the words and the spans."""
+    """Put the time first, or add it, and correct the words and the spans."""
     from chain.simulation.commands import FAULTS
 
-    timed = text.strip() if text.strip()[:1].isdecimal() else f"1m {text.strip()}"
+    timed = re.sub(r"^(\D.*) at (\d\S*)", r"\2 \1", text.strip())
+    timed = timed if timed[:1].isdecimal() else f"1m {timed}"
     at, _, rest = timed.partition(" ")
     words, separator, duration = rest.partition(" for ")
     known = list(_list_fault_words())

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 import click
 import msgspec
 
-from app.base.formatting import format_coins
+from app.base.formatting import format_coins, plural
 from app.base.storage.database import Tables
 from app.base.storage.errors import StorageBusy, StorageError
 from app.base.storage.saves import get_other_tables, open_save_file
@@ -130,7 +130,7 @@ class SavedRun(NamedTuple):
         lines = [
             f"sent {format_coins(sent.transaction.action.amount, world.setup.ledger)} to {', '.join(to)}",
             f"transaction {sent.id.hex()}, known to {view.nodes_reached} of {world.node_count} nodes",
-            waits if view.block is None else f"in block {view.height}, {view.confirmations} confirmations",
+            waits if view.block is None else f"in block {view.height}, {plural(view.confirmations, 'confirmation')}",
         ]
         if view.trouble or view.is_waiting:
             lines.append(describe_why(view))

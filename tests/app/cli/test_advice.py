@@ -63,6 +63,8 @@ def opened(monkeypatch: pytest.MonkeyPatch) -> list[object]:
         (RUN, "--consensus raft tendermint", "--consensus raft"),
         (RUN, "--fault 'partiton eurpe'", "--fault '1m partition europe'"),
         (f"{RUN} --consensus raft", "--since soon", "--since 0s"),
+        (RUN, "--fault 'partition half at 1s for 10s'", "--fault '1s partition half for 10s'"),
+        (f"{RUN} --nodes 3", "--set nodes.stakes=40,50,60", "--set 'nodes.stakes_coins=[40,50,60]'"),
         ("run quiet", "--until 2 seconds", "--until 2s"),
         ("run quiet --set network.nodes=5", "2s", "--until 2s"),
         (COMPARE, "--consensus raft tendermint", "--consensus raft,tendermint"),
