@@ -458,6 +458,8 @@ class Dialog(Modal[Any]):
 
     def on_descendant_focus(self) -> None:
         """Show what enter does now."""
+        for button in self.form.buttons:
+            button.refresh()
         self.app.show_hints()
 
     def _note_shown(self) -> None:

@@ -162,7 +162,7 @@ class SendForm(Vertical):
             yield KeyButton("▾", id="send-unit", tooltip="Select coins or a token (down)")
             yield KeyButton("max", id="send-max", tooltip="Everything you can send after fees")
             yield Label("memo", classes="second")
-            yield PlainInput(placeholder="public", id="send-memo", compact=True, max_length=256, select_on_focus=False)
+            yield PlainInput(placeholder="public", id="send-memo", compact=True, select_on_focus=False)
         with Horizontal():
             yield Label("fee")
             yield FeePicker(id="send-fee", classes="typed")

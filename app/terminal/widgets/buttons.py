@@ -79,6 +79,8 @@ class KeyButton(Button):
         """Draw the key in its colour. On a filled or disabled button, that wouldn't be legible, so it is only bold."""
         label = Content.from_text(self.label)
         key_length = len(label.plain.removesuffix(self.title).rstrip()) if self.key else 0
+        if self.key == ENTER and self.screen.focused in self.siblings and isinstance(self.screen.focused, Button):
+            return Content(self.title.center(label.cell_length))  # enter presses that one; nothing may move
         if self.has_focus:
             label = label.stylize("underline")  # in CSS, it would also cross the empty rows of a tall button
         is_filled = self.styles.auto_color

@@ -72,6 +72,17 @@ async def test_a_notice_covers_no_button_of_a_dialog(tmp_path: Path, key: str, b
         assert not player.app.screen.max_scroll_y
 
 
+async def test_a_button_shows_enter_only_while_enter_presses_it(tmp_path: Path) -> None:
+    async with play(tmp_path, (80, 24)) as player:
+        await player.press("escape", "3", "w")
+        await player.see("12 words")
+        await player.press("1")
+        await player.see("I have written them down")
+        assert "[↵]" not in player.text
+        await player.press("enter")
+        await player.see("[↵] I have written them down")
+
+
 def read_description(player: Player) -> str:
     region = player.app.screen.query_one(Description).content_region
     rows = player.text.splitlines()[region.y : region.bottom]
@@ -120,7 +131,7 @@ async def test_a_long_paste_outside_a_form_stays_and_is_not_reviewed(tmp_path: P
         memo = player.app.screen.query_one("#send-memo", Input)
         await player.pilot.click(memo)
         await player.type("m" * 403)
-        await player.see("403 characters, and the limit is 256")
+        await player.see("403 bytes; at most 256 are allowed")
         await player.press("enter")
         await player.click("Review and sign")
         assert len(memo.value) == 403
