@@ -69,7 +69,8 @@ class Mistake(_MistakeFields):
 
     def _replace(self, **changes: Any) -> Self:
         """Return a copy with other fields or attributes."""
-        copy = self._make(changes.pop(name, value) for name, value in zip(self._fields, self, strict=True))
+        fields = {name: changes.pop(name, value) for name, value in self._asdict().items()}
+        copy = type(self)(**fields)
         vars(copy).update(vars(self) | changes)
         return copy
 
