@@ -148,7 +148,6 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("wallet.filter", "", "Search history", "Show only payments that contain certain words.", "filter", scope="wallet"),
     CommandSpec("wallet.next", "right_square_bracket", "Next account", "Show the next account.", "turn(1)", scope="wallet", back_key="left_square_bracket"),
     # The contracts screen
-    CommandSpec("contracts.call", "u", "Call a contract", "Try or send a call to one of its functions.", "call", scope="contracts"),
     CommandSpec("contracts.debug", "d", "Debug", "Step through the selected call.", "debug", scope="contracts"),
     CommandSpec("contracts.search", "F", "Search the library", "Find a contract by name or purpose.", "search", scope="contracts"),
     CommandSpec("contracts.new", "n", "New contract", "Write your own contract.", "new", scope="contracts"),

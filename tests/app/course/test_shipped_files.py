@@ -52,4 +52,5 @@ def test_lesson_check_does_not_trust_the_course(tmp_path: Path, monkeypatch: pyt
     monkeypatch.setattr(catalogue, "COURSE", tmp_path)
     (tmp_path / "faulty.toml").write_text(FAULTY, encoding="utf-8")
     assert read_lesson(tmp_path / "faulty.toml").scenario == "nowhere"
-    assert "faulty.toml, line 1: 'scenario'" in CliRunner().invoke(cli, ["lesson", "check", "faulty"]).output
+    output = CliRunner().invoke(cli, ["lesson", "check", "faulty"]).output
+    assert "faulty.toml, line 1: scenario: There is no scenario 'nowhere'" in output

@@ -7,6 +7,7 @@ from app.terminal.menu import LENGTH, build_menu
 from app.terminal.palette import list_offers
 from app.terminal.shell.menu import MenuScreen, find_entries, iter_entries
 from app.terminal.shell.synonyms import SYNONYMS
+from app.terminal.views.contracts.contracts import CALL
 from app.timeline.tour import Step
 from tests.helpers.quiet_pilot import in_menu
 
@@ -93,7 +94,7 @@ async def test_the_right_command_comes_first(start_still: Any) -> None:
                     if first != [title]:
                         wrong[query] = first
         assert wrong == {}
-        titles = {way.title for spec in COMMANDS for way in list_directions(spec)}
+        titles = {way.title for spec in COMMANDS for way in list_directions(spec)} | {CALL}
         assert SYNONYMS.keys() - titles - {entry.title for entry in entries} == set()
 
 

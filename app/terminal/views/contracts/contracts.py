@@ -66,6 +66,7 @@ LIBRARY_KEYS: Final = (("F search ", "F"), ("n new ", "n"), ("e edit a copy", "e
 PANELS: Final = ("story", "source", "use", "calls", "events", "storage", "about")
 TABLES: Final = ("calls", "events", "storage")
 LISTS: Final = build_key_link(f"{name_key('go.panel')} contracts and library", name_key("go.panel"))
+CALL: Final = "Call a contract"
 OF_LIBRARY: Final = "library "
 """In a location's subject, it comes before the name of a contract that is not deployed."""
 MOVED: Final = f"You are now in the “{WORKSHOP}” network, where one coin is 1 ether."
@@ -76,7 +77,8 @@ OWN_CONTRACT: Final = Story("This is your own contract. Call it in the Use tab, 
 class ContractsView(Panels, View):
     """The contracts of this run, the library, and the selected contract's functions."""
 
-    BINDINGS = [*get_bindings("contracts"), bind("enter", "call", "contracts.use", "Go to the contract's functions")]
+    # The lists keep enter for themselves, but the menu's entry needs a key that works everywhere.
+    BINDINGS = [*get_bindings("contracts"), bind("enter,u", "call", "contracts.call", CALL)]
     BESIDE = (0, 0)
     FRAMES = 4
     SCOPED_CSS = False  # the rules use the screen's size classes

@@ -248,7 +248,7 @@ async def test_reports_an_invalid_contract_file_and_allows_a_retry(start_still, 
             field.value = text
             await pilot.press("enter")
             await pilot.pause()
-            assert problem in app.get_text()
+            assert problem in str(app.screen.query_one(".message").content)
         field.value = str(tmp_path / "My-Book (2).JSON.txt")
         await pilot.press("enter")
         await app.wait_until(lambda: app.screen is app.home and bool(person.view.library.own))
