@@ -1,7 +1,6 @@
 """``chainroom check``: compare simulated with known values (chain/lab/checks.py), or test random runs."""
 
 import os
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -11,12 +10,10 @@ from app.base.storage.atomic import write_new
 from app.base.storage.installation import name_command
 from app.base.storage.paths import get_shipped_manual
 from app.cli.base import json_option, print_result, print_text, seed_option, work_through
+from app.cli.chosen_checks import choose_checks
 from app.cli.root import cli
 from app.cli.sources import read_scenario
-from chain.errors import InvalidInput
-from chain.lab.all_checks import CHECKS
-from chain.lab.checks import Check, CheckContext, compute_row
-from chain.lab.checks_released import FORMER_CHECKS, FORMER_NAMES
+from chain.lab.checks import CheckContext, compute_row
 
 DEFAULT_SEED = 1
 EXAMPLE = (
@@ -85,27 +82,6 @@ def write_starter(target: Path) -> None:
     path = str(target) if target.suffix == ".py" else os.path.join(os.curdir, target)  # a bare name means a protocol
     command = name_command("check", "--chaos", "100", "--protocol", path)
     print_text(f"Wrote {target}. To test it: {command}", target)
-
-
-def choose_checks(quick: bool, only: tuple[str, ...]) -> list[Check]:
-    """Return the checks that match a part of their names, or by default all, or all quick ones. Raises InvalidInput."""
-    parts = [part.casefold() for part in only]
-    if not parts:
-        return [check for check in CHECKS if check.is_quick or not quick]
-    for part in parts:
-        if not _list_matches([part]):
-            raise InvalidInput("name", part, "a part of a name in the table, such as leak, stale, quorum or base fee")
-    return _list_matches(parts)
-
-
-def _list_matches(parts: list[str]) -> list[Check]:
-    """Return the checks of all releases whose names contain one of the parts, each under the name that does."""
-    matches = []
-    for check in (*CHECKS, *FORMER_CHECKS):
-        names = (check.name, FORMER_NAMES.get(check.name, check.name))
-        if fitting := [name for name in names if any(part in name.casefold() for part in parts)]:
-            matches.append(replace(check, name=fitting[0]))
-    return matches
 
 
 def get_cells(row: dict[str, Any]) -> tuple[str, ...]:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from app.cli.check import choose_checks
+from app.cli.chosen_checks import choose_checks
 from chain.lab.all_checks import CHECKS
 
 NAMES = Path(__file__).with_name("check_names.txt").read_text(encoding="utf-8").splitlines()

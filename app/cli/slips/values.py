@@ -85,7 +85,7 @@ def _list_lessons() -> Iterable[str]:
 
 
 def _is_check(text: str) -> bool:
-    from app.cli.check import choose_checks
+    from app.cli.chosen_checks import choose_checks
 
     with suppress(InvalidInput):
         return bool(choose_checks(False, (text,)))
