@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 import pytest
 from click.testing import Result
 
-from app.cli import bench, check
+from app.cli import bench, chosen_checks
 from chain.lab.checks import Check, CheckContext, Outcome
 
 Chainroom = Callable[..., Result]
@@ -27,18 +27,18 @@ WRONG = replace(SEED, name="wrong", expected=60.0)
 def test_check_prints_a_table_and_exits_with_1_when_a_row_is_outside(
     chainroom: Chainroom, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(check, "CHECKS", (SEED, WRONG))
+    monkeypatch.setattr(chosen_checks, "CHECKS", (SEED, WRONG))
     result = chainroom("check", "--seed", "3")
     assert result.exit_code == 1
     assert result.stderr == "chainroom: 1 of 2 checks are outside their tolerance.\n"
     assert [line.split()[0] for line in result.stdout.splitlines()] == ["CHECK", "the", "wrong"]
     assert "outside" in result.stdout
-    monkeypatch.setattr(check, "CHECKS", (SEED,))
+    monkeypatch.setattr(chosen_checks, "CHECKS", (SEED,))
     assert "All 1 checks passed" in chainroom("check", "--seed", "3").stdout
 
 
 def test_check_gives_a_list_of_rows_as_json(chainroom: Chainroom, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(check, "CHECKS", (SEED, SLOW))
+    monkeypatch.setattr(chosen_checks, "CHECKS", (SEED, SLOW))
     rows = json.loads(chainroom("check", "--seed", "3", "--json").stdout)
     assert rows[0] == {
         "name": "the seed",
@@ -59,7 +59,7 @@ def test_check_gives_a_list_of_rows_as_json(chainroom: Chainroom, monkeypatch: p
 def test_check_selects_even_a_slow_row_by_part_of_its_name(
     chainroom: Chainroom, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(check, "CHECKS", (SEED, SLOW, WRONG))
+    monkeypatch.setattr(chosen_checks, "CHECKS", (SEED, SLOW, WRONG))
     (row,) = json.loads(chainroom("check", "--quick", "--seed", "3", "--json", "--only", "SLOW").stdout)
     assert row["name"] == "the seed, slowly"
     refused = chainroom("check", "--only", "nothing like it")
