@@ -24,7 +24,7 @@ pytestmark = pytest.mark.usefixtures("first_edition")
         ('is = "standstill"', 'is = "standstil"', "standstill"),
         ('show = ["0s stop half"]', 'show = ["0s explode"]', "explode"),
         ('says = "Five"', 'says = "Eleven"', "the lesson doesn't say “Eleven”"),
-        ("new_blocks >= 3", "new_block >= 3", "measurements. Did you mean 'new_blocks'?"),
+        ("new_blocks >= 3", "new_block >= 3", "no measurement 'new_block'. Did you mean 'new_blocks'?"),
         ("new_blocks >= 3", "height_at > 3", "height_at(node)"),
         ("new_blocks >= 3", "height.real > 3", "numbers, texts, measurements"),
         ('wait = "20s"', 'wait = "soon"', "soon"),
