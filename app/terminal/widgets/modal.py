@@ -68,13 +68,19 @@ class Modal(Phased, ModalScreen[ScreenResultType]):
         return DockArrangeResult(placements, arranged.widgets, arranged.scroll_spacing)
 
     def _position(self, box: WidgetPlacement, window: Size, notice_rows: int) -> WidgetPlacement:
-        """Move or stretch a box. It stays above the notices, and covers the key line only if it needs every row."""
-        x, y, width, height = box.region.translate(box.offset)
-        key_rows = 0 if height >= window.height else self._count_key_rows()
-        rows = window.height - max(key_rows, notice_rows)
+        """Move or stretch a box. It covers the key line only if it needs every row.
+
+        Notices come and go while the user aims at the box, so it gives way only to those that would cover it.
+        """
+        x, y, width, wanted_rows = box.region.translate(box.offset)
+        if self.styles.align_vertical == "middle":
+            y = (window.height - wanted_rows) // 2  # Textual centres it above the notices
+        key_rows = 0 if wanted_rows >= window.height else self._count_key_rows()
         x, width = _fit_span(x, width, window.width - box.margin.right, MARGIN_COLUMNS)
         margin = MARGIN_ROWS + (width == window.width)  # or the top of a panel would look like a second frame
-        y, height = _fit_span(y, height, rows, margin)
+        y, height = _fit_span(y, wanted_rows, window.height - key_rows, margin)
+        if y + height > window.height - notice_rows:
+            y, height = _fit_span(y, wanted_rows, window.height - notice_rows, margin)
         return box._replace(region=Region(x, y, width, height), offset=Offset(), margin=Spacing())
 
     def _count_key_rows(self) -> int:

@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 
 import pytest
+from textual.geometry import Region
 from textual.widgets import Input
 
 from app.terminal.shell.forms import Dialog, Form, FormButton
@@ -38,10 +39,15 @@ async def test_buttons_that_do_not_fit_go_on_in_the_next_row(tmp_path: Path) -> 
         await player.see(*(f"[{number}] A long title {number}" for number in range(7)))
 
 
+def find_box(player: Player) -> Region:
+    (box,) = (child.region for child in player.app.screen.children if child.display and child.styles.border)
+    return box
+
+
 def find_slivers(player: Player) -> list[str]:
     """Name the sides at which a thin strip of the screen behind shows. The key line is not one."""
     window = player.app.size
-    (box,) = (child.region for child in player.app.screen.children if child.display and child.styles.border)
+    box = find_box(player)
     columns = {"left": box.x, "right": window.width - box.right}
     rows = {"top": box.y, "bottom": window.height - 1 - box.bottom}
     return [
@@ -81,6 +87,20 @@ async def test_a_button_shows_enter_only_while_enter_presses_it(tmp_path: Path) 
         assert "[↵]" not in player.text
         await player.press("enter")
         await player.see("[↵] I have written them down")
+
+
+@pytest.mark.parametrize("size", [(80, 24), (120, 36)])
+@pytest.mark.parametrize("key", ["M", "ctrl+s", "o"])
+async def test_a_notice_does_not_move_a_dialog(tmp_path: Path, key: str, size: tuple[int, int]) -> None:
+    """Notices come and go by themselves, so a click would hit another line than the one it was aimed at."""
+    async with play(tmp_path, size, ("network",)) as player:
+        await player.press("escape", key)
+        await player.until(lambda: player.app.screen.is_modal)
+        await player.pause()
+        corner = find_box(player).offset
+        player.app.show_notice("A short notice.", "warning")
+        await player.see("A short notice.")
+        assert find_box(player).offset == corner
 
 
 def read_description(player: Player) -> str:
