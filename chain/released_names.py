@@ -157,6 +157,7 @@ NAMES: Final = {
         "exactly": "chain.lab.checks_released.exactly",
         "RETARGET": "chain.lab.checks_released.RETARGET",
     },
+    "chain.lab.compare": {"MEANINGS": "chain.lab.finality_words.MEANINGS"},
     "chain.lab.experiments": {"Tell": "OnProgress"},
     "chain.ledger.context": {"Execution": "BlockExecution"},
     "chain.ledger.execution": {"build_body": "chain.ledger.block_building.build_body"},

@@ -41,13 +41,13 @@ from app.cli.traces import print_trace, printing_trace, read_request, trace_opti
 from app.run.destroying import Request, write_save
 from app.run.faults.syntax import add_faults, write_fault
 from app.run.faults.verdict_words import describe_failures, describe_notes, format_seconds, name_liveness, name_safety
-from app.run.protocols.finality import CORRECTIONS
 from app.run.saves.starting import name_chain
 from app.run.sharing import is_line
 from app.run.snapshots.checkpoints import Checkpoints
 from app.run.snapshots.run_cache import cache_run, skip_ahead
 from chain.consensus.protocol_file import MissingProtocol, find_file_name
 from chain.errors import InvalidReplay
+from chain.lab.finality_words import CORRECTIONS
 from chain.ledger.parameters import LedgerParameters
 from chain.replay import Replay, record
 from chain.scenario import build

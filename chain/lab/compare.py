@@ -14,12 +14,12 @@ from statistics import median
 from typing import Any
 
 from chain.consensus import registry
-from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidProtocol, InvalidScenario, describe_error
 from chain.lab.attack_cost import compute_majority_cost, compute_nakamoto_coefficient, describe_holdings, get_holdings
 from chain.lab.energy import MODELLED, get_network
 from chain.lab.fault_plan import FaultStep, apply_step, begins_fault
+from chain.lab.finality_words import describe_finality
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.joining import Joining
 from chain.simulation.report import compute_blocks, compute_energy_kwh, compute_final_times, compute_verdict
@@ -28,12 +28,6 @@ from chain.simulation.stalls import compute_judging_us
 from chain.units import NEVER, SECOND, Span, TimeUs
 
 SLICE_EVENTS = 2_000
-MEANINGS = {
-    Finality.NONE: "never final",
-    Finality.DEPTH: "by depth: can be undone",
-    Finality.ECONOMIC: "undoing costs a third of the stake",
-    Finality.INSTANT: "for good",
-}
 
 
 @dataclass(slots=True)
@@ -167,7 +161,7 @@ def compute_score(simulation: Simulation) -> dict[str, Any]:
     return {
         "protocol": world.consensus.name,
         "finality": world.consensus.rules.finality.value,
-        "finality_meaning": MEANINGS[world.consensus.rules.finality],
+        "finality_meaning": describe_finality(world.consensus.name, world.consensus.rules.finality),
         "virtual_seconds": world.now_us / SECOND,
         "blocks": blocks["canonical"],
         "interval_seconds": blocks["interval_mean_seconds"],

@@ -14,8 +14,6 @@ WORDS: Final = {
     Finality.INSTANT: ("at once", "final at once"),
 }
 """Default wording for final blocks, by kind of finality."""
-CORRECTIONS: Final = {("delegated-proof-of-stake", "instant"): ("two rounds", "several partitions can undo it")}
-"""A name and a meaning for people, by protocol and kind of finality, where the kind in JSON and CSV would mislead."""
 
 
 class Promise(NamedTuple):

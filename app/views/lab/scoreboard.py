@@ -20,8 +20,8 @@ from app.run.faults.verdict_words import (
     name_liveness,
     name_safety,
 )
-from app.run.protocols.finality import CORRECTIONS
 from app.run.protocols.presentation import find_presentation
+from chain.lab.finality_words import CORRECTIONS
 
 Score = dict[str, Any]
 NONE: Final = "–"

@@ -90,7 +90,9 @@ def test_lab_compares_protocols(chainroom: Chainroom) -> None:
 
 def test_finality_under_eos_rules_is_called_instant_only_in_json(chainroom: Chainroom) -> None:
     arguments = ("lab", "compare", "classroom", "--consensus", "delegated-proof-of-stake,raft", "--until", "10s")
-    assert [score["finality"] for score in json.loads(chainroom(*arguments, "--json").stdout)] == ["instant"] * 2
+    scores = json.loads(chainroom(*arguments, "--json").stdout)
+    assert [score["finality"] for score in scores] == ["instant"] * 2
+    assert [score["finality_meaning"] for score in scores] == ["several partitions can undo it", "for good"]
     assert "final means two rounds instant" in " ".join(chainroom(*arguments).stdout.split())
     assert "two rounds, height 0" in chainroom("run", "eos", "--until", "2s").stdout
 
