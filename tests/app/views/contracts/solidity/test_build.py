@@ -113,7 +113,7 @@ async def test_optimizes_large_code(tmp_path: Path) -> None:
         )
     ).offered
     assert find_misfit(contract.bytecode, contract.runtime, 3_000_000) is None
-    with pytest.raises(CompileFailed, match="this chain allows 50"):
+    with pytest.raises(CompileFailed, match="this chain allows only 50"):
         check_size(contract, 50)
 
 
