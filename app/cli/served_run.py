@@ -105,7 +105,7 @@ def _open_requested(
     if isinstance(wanted, Scenario):
         asked = wanted
         wanted = to_dev_chain(asked) if request.is_dev else asked
-        note_idle_keys(request.settings, asked, [wanted])
+        note_idle_keys(request.settings, asked, [give_chain_id(wanted)])
         note_events([wanted])
     if request.is_dev and request.source == LAST:
         wanted = _find_dev_chain(saves) or wanted

@@ -134,3 +134,9 @@ def test_a_sweep_draws_no_flat_line_in_silence(chainroom, monkeypatch, tmp_path,
     for seeds in (1, 2):  # the second reads the rows of the first
         result = chainroom(*line, "--seeds", seeds)
         assert result.stderr.splitlines() == [f"note: {text}" for text in notes]
+
+
+@pytest.mark.parametrize(("chain_id", "is_replaced"), [(1, True), (77, False)])
+def test_a_server_says_that_it_replaces_the_chain_id_of_mainnet(serve, chain_id, is_replaced):
+    served = serve("classroom", "--set", f"ledger.chain_id={chain_id}")
+    assert ("ledger.chain_id has no effect here" in served.output.read_text()) == is_replaced
