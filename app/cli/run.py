@@ -137,6 +137,8 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
         print_text(sentence)
     mark = " (see above)"
     longest_gap = format_seconds(verdict["longest_gap_seconds"])
+    if not verdict["finality_stuck_seconds"]:  # a pause of finality that is only noted may be longer
+        longest_gap += " between new blocks"
     blocks = report["blocks"]
     limit = " up to the last block" if verdict["halted_seconds"] else ""
     pace = f", growing every {_show(blocks['interval_mean_seconds'], 's')}{limit}" if blocks["canonical"] else ""

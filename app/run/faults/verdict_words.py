@@ -114,7 +114,10 @@ def _describe_halts(verdict: Verdict, kind: str) -> str:
     else:
         sentences = [f"{lead}: {words.lack} for {_describe_longest(halts)}."]
     pauses = verdict.get("notes", {}).get("finality_pauses", ())
-    sentences += [describe_usual(pause) for pause in pauses if _is_same(pause, longest)]
+    if pause := next((pause for pause in pauses if _is_same(pause, longest)), None):
+        sentences.append(describe_usual(pause))
+    elif kind == "finality" and not longest["from_seconds"]:
+        sentences.append("That includes the normal wait for the first final block.")
     return " ".join(sentences)
 
 

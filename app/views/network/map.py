@@ -277,7 +277,7 @@ def describe_mining(mining: Mining) -> str:
     if mining.halted_us is not None:
         return f"halted · no block for {format_span(mining.halted_us // SECOND * SECOND or mining.halted_us)}"
     if mining.role:
-        return f"{plural(mining.proposers, mining.role)} at work"
+        return f"{plural(mining.proposers, mining.role)} running"
     if not mining.miners:
         return "no miner is running"
     who = plural(mining.miners, "honest miner") if mining.secret else f"{plural(mining.miners, 'miner')} at work"

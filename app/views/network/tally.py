@@ -18,6 +18,7 @@ from app.run.faults.side_words import (
 )
 from app.run.faults.sides import GOING, Side
 from app.run.protocols.board import Board
+from chain.simulation.misbehaviour import find_silent
 
 LARGE_SHARE: Final = 0.06
 """Among many nodes, one with this share still gets a segment of its own."""
@@ -55,6 +56,7 @@ def _build_line(side: Side) -> Line:
 
 def _iter_members(board: Board, liars: Collection[int]) -> Iterator[Member]:
     side = board.sides[0]
+    silent = find_silent(board.world, board.at_us)
     for node, held in sorted(side.holdings.items()):
         state: State = "plain"
         note = "on"
@@ -63,7 +65,7 @@ def _iter_members(board: Board, liars: Collection[int]) -> Iterator[Member]:
             note = "off"
         elif node in liars:
             state = "broken"
-            note = "lies"
+            note = "mute" if node in silent else "lies"  # a card may have only four cells
         percent = 1 if side.turnout.is_even else round(100 * held / side.turnout.total)
         yield Member(str(node), f"n{node:02d}", state, amount=percent, unit="%", note=note)
 

@@ -200,3 +200,10 @@ def test_refusing_an_outsider_is_not_a_skipped_attack(chainroom: Chainroom) -> N
     result = chainroom("run", "classroom-private", "--until", "241s")
     assert "00:04:00" in result.stderr
     assert "see above" not in result.stdout
+
+
+def test_an_early_stall_says_that_part_of_it_is_normal(chainroom: Chainroom) -> None:
+    shown = chainroom("run", "split.toml", "--consensus", "proof-of-stake", "--until", "3m").stdout
+    assert "from 00:00:00 to the end. That includes the normal wait for the first final block." in shown
+    assert "between new blocks" not in shown
+    assert "between new blocks" in chainroom("run", "split.toml", "--until", "50s").stdout

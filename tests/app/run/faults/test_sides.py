@@ -275,7 +275,9 @@ def test_validators_that_are_not_heard_make_no_quorum(case, is_silent):
     assert {3, 4, 5} <= set(side.voters)  # a delayed one counts until a vote of it is overdue
     assert describe(run).startswith(f"{6 - len(side.voters)} of 6 {name_holders(side.turnout)} are not being heard")
     assert side.course in ("waiting", "unfinal")
-    assert "that are heard" in build_tally(build_board(run.world, run.now_us)).columns[0].label
+    tally = build_tally(build_board(run.world, run.now_us))
+    assert "that are heard" in tally.columns[0].label
+    assert tally.members[0].note == ("mute" if is_silent else "on")
     assert list_sides(run.world, 29 * SECOND)[0].course == "finalising"
 
 

@@ -192,14 +192,14 @@ def test_the_status_strip_counts_proposers_by_role() -> None:
         simulation = play(protocol, 10)
         simulation.submit(c.StopNode(2))
         description = describe_mining(compute_mining(simulation.world, simulation.now_us))
-        assert description == f"5 {role}s at work"
-        assert describe_mining(compute_mining(simulation.world, TimeUs(SECOND))) == f"6 {role}s at work"
+        assert description == f"5 {role}s running"
+        assert describe_mining(compute_mining(simulation.world, TimeUs(SECOND))) == f"6 {role}s running"
     halted = play("tendermint", 10)
     halted.submit(c.Partition(where="half"))
     halted.run_until(TimeUs(130 * SECOND))
     assert describe_mining(compute_mining(halted.world, halted.now_us)) == "halted · no block for 2 min 02 s"
     few = play("proof-of-authority", 10, "consensus.signers=2")
-    assert describe_mining(compute_mining(few.world, few.now_us)) == "2 signers at work"
+    assert describe_mining(compute_mining(few.world, few.now_us)) == "2 signers running"
 
 
 def test_a_stopped_leader_is_replaced() -> None:
