@@ -106,19 +106,18 @@ class _Sheet:
 
 
 def add_links(class_list: ClassList, title: str, links: Mapping[str, str]) -> bytes:
-    """Return the list with a text for each student in a column. One of that title is reused, as for a resit."""
+    """Return the list with a text for each student in a column. Earlier ones are replaced, as for a resit."""
     sheet = _Sheet(class_list)
-    column = sheet.titles.index(title) if _has_assignments(sheet, title) else sheet.add_column(title)
-    for student, link in links.items():
-        sheet.set(sheet.rows[student], column, link)
+    earlier = [column for column, name in enumerate(sheet.titles) if name == title and _has_assignments(sheet, column)]
+    for column in earlier or [sheet.add_column(title)]:
+        for student, link in links.items():
+            sheet.set(sheet.rows[student], column, link)
     return sheet.write()
 
 
-def _has_assignments(sheet: _Sheet, title: str) -> bool:
+def _has_assignments(sheet: _Sheet, column: int) -> bool:
     """Return whether a column has only what ``add_links`` wrote, since a teacher's own links must be kept."""
-    if title not in sheet.titles:
-        return False
-    cells = (row.get(sheet.titles.index(title)) for row in sheet.rows.values())
+    cells = (row.get(column) for row in sheet.rows.values())
     return all(ASSIGNMENT.search(cell) for cell in cells if cell not in ("", "-"))
 
 

@@ -134,6 +134,17 @@ def test_new_links_replace_earlier_ones_but_not_the_teachers_own(old: str, headi
     assert (titles, "code=m8" in row, old in row) == (heading, True, heading.count("Link") == 2)
 
 
+@pytest.mark.parametrize("first", ["https://a.org/x/#lesson=fees&code=k7-1", "https://a.org/~ana"])
+def test_no_earlier_link_stays_in_a_second_column(first: str) -> None:
+    second = "https://a.org/x/#lesson=keys&code=k7-1"
+    Path("class.csv").write_text(f"Name;Link;Link\nAna Ruiz;{first};{second}\n", encoding="utf-8")
+    CliRunner().invoke(cli, "lesson assign forks --class class.csv --site https://a.org/x --csv links.csv --code m8")
+    titles, row = Path("links.csv").read_text("utf-8").splitlines()
+    assert titles == "Name;Link;Link"
+    assert "code=k7" not in row
+    assert ("~ana" in row) == ("~ana" in first)
+
+
 @pytest.mark.parametrize("points", ["8", "100"])
 def test_says_to_set_a_maximum_that_a_new_column_cannot_carry(points: str) -> None:
     result = grade_class(choose(LISTS["Moodle's gradebook without the item"], 0), "--points", points)
