@@ -262,7 +262,7 @@ class ChainroomApp(NavigableProgram):
             from app.terminal.wallet_dialogs.manage import PartingDialog, part_with_throwaway
 
             async def ask() -> None:
-                if await part_with_throwaway(self):
+                if await part_with_throwaway(self, onward="Quit"):
                     await self._quit(0)
 
             if not isinstance(self.screen, PartingDialog):

@@ -161,6 +161,14 @@ async def keep_account(player: Player) -> str:
 
 
 async def _finish_wallet(player: Player, passphrase: str = "") -> str:
+    phrase = await store_wallet(player, passphrase)
+    await player.press("enter")
+    await player.home_again()
+    return phrase
+
+
+async def store_wallet(player: Player, passphrase: str = "") -> str:
+    """Go from the words to the dialog's last step, and return the recovery phrase."""
     dialog = await player.expect(CreateWallet)
     await player.press("r")
     phrase = dialog.query_one(WordGrid)._phrase.reveal()
@@ -181,8 +189,6 @@ async def _finish_wallet(player: Player, passphrase: str = "") -> str:
         await player.type(passphrase)
     await player.press("enter")
     await player.see("Your wallet is ready")
-    await player.press("enter")
-    await player.home_again()
     return phrase
 
 

@@ -22,9 +22,11 @@ from app.run.destroying import Request, write_save
 from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.run.payments.transaction_words import describe_why
 from app.run.saves.last_run import extend_document
+from app.run.saves.states import find_state, list_states
 from app.run.session import Session
 from app.run.sharing import is_line
 from app.run.snapshots.run_cache import cache_run
+from app.run.tag import read_tag
 from app.views.wallet.payments import Payments
 from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput, InvalidReplay
@@ -65,7 +67,18 @@ class SavedRun(NamedTuple):
         if self.node >= count:
             raise InvalidInput("node", self.node, f"0 to {count - 1}", sentence=describe_unknown_node(self.node, count))
         session = Session(simulation, cursor_us=simulation.now_us, bookmarks=Bookmarks(replay.document.bookmarks))
+        self._note_later_work()
         return Payments(session, wallets, self.node)
+
+    def _note_later_work(self) -> None:
+        """On screen, a run keeps the name of its save while it goes on, so the user may expect its later payments."""
+        if is_line(self.name) or is_path(self.name):
+            return
+        document = read_save(self.name)
+        automatic = (state for state in list_states(open_saves(), document["seed"]) if state.entry.is_automatic)
+        latest = find_state(automatic, read_tag(document).id)
+        if latest is not None and len(latest.document["commands"]) > len(document["commands"]):
+            note(f"This run went on after “{self.name}” was saved. Your later work is in “{latest.entry.name}”.")
 
     def check_can_go_on(self) -> None:
         """Check before a long run that its result can be saved, and lock that save until the command ends.

@@ -35,8 +35,10 @@ async def _describe_storage() -> str:
 class CreateWallet(Dialog):
     """Returns the account, ``restore`` if the user already has a phrase, or None if dismissed."""
 
-    def __init__(self, wallets: Wallets) -> None:
+    def __init__(self, wallets: Wallets, onward: str = "Go to my wallet") -> None:
+        """``onward`` is the last button's title if a throwaway account is kept: what the caller does next."""
         self._wallets = wallets
+        self._onward = onward
         self._kept = wallets.throwaway
         self._has_drawn = False
         if self._kept is not None:
@@ -134,7 +136,7 @@ class CreateWallet(Dialog):
             if self._kept is None
             else "\n\nThe account keeps its coins and payments.",
         )
-        button = "Get coins, go to my wallet" if self._kept is None else "Go to my wallet"
+        button = "Get coins, go to my wallet" if self._kept is None else self._onward
         return Form(
             title="Your wallet is ready", lead=lead, fields=(), button=button, act=lambda _: account, result=account
         )

@@ -93,13 +93,13 @@ class PartingDialog(Dialog):
         )
 
 
-async def part_with_throwaway(app: WalletProgram) -> bool:
+async def part_with_throwaway(app: WalletProgram, onward: str = "Continue") -> bool:
     """Offer to keep the throwaway account, if there is one. Return whether it is stored or given up."""
     if app.wallets.throwaway is None:
         return True
     choice = await app.push_screen_wait(PartingDialog())
     if choice == "keep":
-        return isinstance(await app.push_screen_wait(CreateWallet(app.wallets)), WalletAccount)
+        return isinstance(await app.push_screen_wait(CreateWallet(app.wallets, onward)), WalletAccount)
     return bool(choice == "leave")
 
 

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any, Final
 
 from msgspec.structs import replace
-from textual import events, getters, on
+from textual import getters, on
 from textual.app import ComposeResult
 from textual.containers import Grid, Horizontal, Vertical
 from textual.content import Content
@@ -209,9 +209,9 @@ class WalletView(Panels, View):
             self.history.focus()
         self.app.show()
 
-    def on_descendant_focus(self, event: events.DescendantFocus) -> None:
-        """Show the send form while the focus is in it."""
-        is_sending = self.form in event.widget.ancestors
+    def on_descendant_focus(self) -> None:
+        """Show the send form while the focus is in it. The event may name a widget that has already lost it."""
+        is_sending = self.form.has_focus_within
         if is_sending != self._is_sending and self.screen.is_ready:
             self._is_sending = is_sending
             self.app.show()

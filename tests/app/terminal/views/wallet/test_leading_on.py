@@ -1,0 +1,63 @@
+"""The wallet's keys, buttons and names lead where they say."""
+
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from app.cli.root import cli
+from tests.helpers.real_terminal import Terminal
+from tests.helpers.wallet_player import play, play_with_coins, store_wallet
+
+PAGE_DOWN = "\x1b[6~"
+ESCAPE = "\x1b"
+
+
+@pytest.mark.e2e
+@pytest.mark.needs("pseudo-terminals")
+def test_the_send_form_takes_the_keys_after_branching_from_a_recording(tmp_path: Path) -> None:
+    with closing(Terminal(tmp_path, "play", "first-payment", "--present", columns=110, rows=32)) as terminal:
+        terminal.wait_for("0/4")
+        for slide in ("1/4", "2/4"):
+            terminal.press(PAGE_DOWN)
+            terminal.wait_until(lambda shown, slide=slide: slide in shown and "◌ paused" in shown, f"no slide {slide}")
+        terminal.press("s")
+        terminal.wait_for("Review and sign")
+        terminal.wait_for("Press esc, then B")
+        terminal.press(ESCAPE)
+        terminal.wait_until(lambda shown: "Review and sign" not in shown, "the form never had the keys")
+        terminal.press("B")
+        terminal.wait_for("new future")
+        terminal.press("s")
+        terminal.wait_for("Review and sign")
+        terminal.press("Omar")
+        terminal.wait_for("to      Omar")
+
+
+async def test_keeping_an_account_on_the_way_out_ends_with_quit(tmp_path: Path) -> None:
+    async with play(tmp_path, (80, 24), scenario="quiet") as player:
+        await player.press("3", "f", "q")
+        await player.see("Keep your throwaway account?")
+        await player.press("enter")
+        await store_wallet(player)
+        await player.see("[↵] Quit")
+
+
+@pytest.mark.parametrize("goes_on", [False, True])
+async def test_a_command_names_the_save_with_later_work(tmp_path: Path, monkeypatch, goes_on: bool) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    async with play_with_coins(tmp_path) as player:
+        await player.press("ctrl+s", *"mine", "enter")
+        await player.see("Saved as mine")
+        if goes_on:
+            await player.pay("Omar", "7", "later")
+            await player.sign()
+        await player.advance(5)
+        await player.press("q")
+
+    def read_history(save: str):
+        return CliRunner().invoke(cli, ["wallet", "history", "--run", save])
+
+    assert ("Your later work is in “last”." in read_history("mine").stderr) == goes_on
+    assert ("Omar" in read_history("last").stdout) == goes_on
