@@ -101,6 +101,7 @@ async def test_a_teacher_plays_a_plan_by_a_show_of_hands(site, open_page, reques
         await teacher.get_by_label("Hands for Reject").fill("21")
         await press_next(teacher, "Show how many signed")
         await expect(screen).to_contain_text("5 signed, and 21 rejected it.")
+        await expect(teacher.locator("#conductor")).to_contain_text("5 signed, and 21 rejected it.")
         await press_next(teacher, "The podium")
         async with teacher.expect_download() as download:
             await teacher.locator("#end-html").click()

@@ -364,6 +364,7 @@ async def test_a_phone_warns_of_a_lookalike_and_takes_the_bait(serve, open_page,
         await expect(page.locator("#bait")).to_contain_text("1 of 2 have answered.")
     await desktop.get_by_role("button", name="Show how many signed").click()
     await expect(screen.locator("#bait")).to_contain_text("1 signed, and 0 rejected it.")
+    await expect(desktop.locator("#bait")).to_contain_text("removes its totals from the report")
     await expect(screen.locator("#bait")).not_to_contain_text("Ana")
     await expect(phone.locator("#bait")).to_contain_text("It was a scam")
 

@@ -49,6 +49,11 @@ export function BaitScene({ seen }) {
 }
 
 /** @param {State} state */
+export function BaitCounts({ seen }) {
+  return seen.bait && h("p", null, describeCounts(seen));
+}
+
+/** @param {State} state */
 export function BaitHands(state) {
   const { bait, count } = state.seen;
   if (!bait || bait.moral) return null;
@@ -82,6 +87,8 @@ export function BaitControls(state) {
     onSubmit: (values) => act("bait-send", () => request("PUT", "/class/bait", values)),
   });
   const close = Action("bait-close", "End the drill", () => request("DELETE", "/class/bait"));
-  const content = state.seen.bait ? [h("p", null, describeCounts(state.seen)), close] : form;
+  const { bait, plan } = state.seen;
+  const warning = bait?.moral && h("p", { class: "note" }, "“End the drill” also removes its totals from the report.");
+  const content = bait ? [!plan && BaitCounts(state), warning, close] : form;
   return h("section", { id: "bait" }, h("h2", null, "Scam drill"), content);
 }

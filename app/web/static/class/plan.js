@@ -3,7 +3,7 @@ import { h, plural } from "../components/dom.js";
 import { Form, Notice } from "../components/form.js";
 import { toFields } from "../components/lesson.js";
 import { act, request } from "./api.js";
-import { BaitHands } from "./bait.js";
+import { BaitCounts, BaitHands } from "./bait.js";
 import { flushGestures, TeacherBoard } from "./board.js";
 import { flushHands, ShowOfHands } from "./hands.js";
 import { TapForClass } from "./mining.js";
@@ -37,6 +37,7 @@ export function Conductor(state) {
     state.seen.scene === "lesson" && state.seen.board && TeacherBoard(state),
     next && NextButton(state),
     ShowOfHands(state),
+    plan && BaitCounts(state),
     BaitHands(state),
     TapForClass(state),
     state.seen.guide && state.seen.scene !== "question" && Solution(state.seen.guide),
