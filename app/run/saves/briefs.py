@@ -5,6 +5,14 @@ Their descriptions are too long for that, and can't be shortened: they are part 
 
 from typing import Final
 
+CORRECTED_DESCRIPTIONS: Final = {
+    "classroom": "Twelve miners in six regions, a block every ten seconds, and people who pay each other.",
+    "classroom-pos": (
+        "Twelve validators in six regions. An epoch has eight slots of six seconds, so finality takes minutes. Uses "
+        "the specification's minimal preset, with an inactivity leak fast enough to watch."
+    ),
+}
+"""What is shown in place of a stored description that is wrong. The six regions lie on only five continents."""
 SCENARIO_BRIEFS: Final = {
     "attack-access": "the owner is set without a check",
     "attack-censorship": "a cartel censors all payments",

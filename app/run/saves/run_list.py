@@ -25,6 +25,7 @@ from app.run.saves.starting import (
     LIVE,
     NETWORKS,
     find_heading,
+    is_shipped_description,
     list_scenario_choices,
 )
 from app.run.session import Session
@@ -292,13 +293,14 @@ def _describe_save(entry: SaveEntry, kind: str = "save") -> Choice:
         return Choice(key, entry.name, f"unreadable · {entry.error.reason}", is_possible=False)
     length = name_time(int(entry.summary.get("end_us", 0)))
     description = str(entry.summary.get("description") or "")
+    if is_shipped_description(description):  # the run's settings may differ
+        description = ""
     if entry.is_shipped:
         note = _join("recording", RECORDING_BRIEFS.get(entry.name, ""))
         return Choice(key, entry.name, note, detail=_join(length, description))
     done = _describe_work(entry.summary)
     note = _join("" if done in entry.name else done, length, str(entry.summary.get("protocol", "")).replace("-", " "))
-    is_inherited = any(line.detail == description for line in list_scenario_choices())  # its settings may differ
-    return Choice(key, entry.name, note, detail=_join(note, "" if is_inherited else description))
+    return Choice(key, entry.name, note, detail=_join(note, description))
 
 
 def _join(*parts: str) -> str:

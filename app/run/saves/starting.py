@@ -15,7 +15,7 @@ from app.base.models import Choice
 from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import SaveDocument
 from app.run.bookmarks import Bookmarks
-from app.run.saves.briefs import SCENARIO_BRIEFS
+from app.run.saves.briefs import CORRECTED_DESCRIPTIONS, SCENARIO_BRIEFS
 from app.run.session import Session
 from app.run.sharing import is_line, read_line
 from app.run.snapshots.run_cache import skip_ahead
@@ -209,9 +209,18 @@ def list_scenario_choices() -> tuple[Choice, ...]:
     """Return the packaged scenarios that menus offer."""
     offered = {name: _read_all_scenarios()[name] for name in list_offered_scenarios()}
     return tuple(
-        Choice(f"scenario/{name}", name, describe_scenario(name), more=scenario.title, detail=scenario.description)
+        Choice(f"scenario/{name}", name, describe_scenario(name), more=scenario.title, detail=_describe(scenario))
         for name, scenario in offered.items()
     )
+
+
+def _describe(shipped: Scenario) -> str:
+    return CORRECTED_DESCRIPTIONS.get(shipped.name, shipped.description)
+
+
+def is_shipped_description(text: str) -> bool:
+    """Return whether a text is the stored description of a packaged scenario that menus offer."""
+    return any(_read_all_scenarios()[name].description == text for name in list_offered_scenarios())
 
 
 def find_description(scenario: Scenario) -> str:
@@ -219,8 +228,10 @@ def find_description(scenario: Scenario) -> str:
     if scenario.name not in list_scenarios():
         return scenario.description
     shipped = read_shipped_scenario(scenario.name)
+    if scenario.description != shipped.description:
+        return scenario.description
     is_changed = shipped.consensus != scenario.consensus or shipped.network.nodes != scenario.network.nodes
-    return "" if is_changed and scenario.description == shipped.description else scenario.description
+    return "" if is_changed else _describe(shipped)
 
 
 def describe_scenario(name: str) -> str:

@@ -30,7 +30,7 @@ def narrate(home: Path, actions: str, *options: str) -> list[str]:
 def test_reads_actions_from_a_pipe_and_prints_captions(tmp_path: Path) -> None:
     lines = narrate(tmp_path, "pay 5 to Ana\n20s partition half for 1m\n")
     assert lines[0] == "Classroom"
-    assert lines[1].startswith("Twelve miners")
+    assert lines[1].startswith("Twelve miners in six regions")
     assert "00:20 You cut half of the nodes off from the others." in lines
     assert lines[2] == "00:01 Your payment of 5 CR to Ana is waiting for a block."
     assert any("You paid Ana 5 CR. It is in block " in line for line in lines)
