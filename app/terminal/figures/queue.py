@@ -3,7 +3,7 @@
 from typing import Final, NamedTuple
 
 from app.base.glyphs import get_bar
-from app.base.text import cut, fit
+from app.base.text import abridge, cut, fit
 from app.figures.model import Drag, State
 from app.figures.queue import Bid, QueueFigure, Row, Track
 from app.terminal.figures import ruler
@@ -122,9 +122,8 @@ def _draw_row(sheet: Sheet, row: Row, bars: _Bars, y: int, control: str) -> None
     pen = "strong" if row.state in ("plain", "holds") else STATE_PENS[row.state]
     sheet.put(MARGIN, y, row.amount.rjust(bars.left - MARGIN - 1), pen)
     if isinstance(row, Bid):
-        sheet.put(
-            MARGIN, y, cut(row.who, bars.left - MARGIN - len(row.amount) - 2), pen if row.state == "yours" else "text"
-        )
+        who = abridge(row.who, bars.left - MARGIN - len(row.amount) - 2)
+        sheet.put(MARGIN, y, who, pen if row.state == "yours" else "text")
     has_handle = sheet.figure.find_control(control) is not None
     size = row.size if has_handle else sheet.ease(row.id, row.size)
     cells = bars.to_cells(size)

@@ -1,5 +1,7 @@
 """A large window shows the panels that are tabs in a smaller one, and keeps prose readable."""
 
+import re
+
 import pytest
 from textual.widgets import Static
 
@@ -83,3 +85,12 @@ async def test_without_an_account_no_size_shows_the_panels(home):
             await resize(player, size)
             await player.see("[f] Get coins", " More")
             assert "╭" not in player.text
+
+
+async def test_a_bid_keeps_its_amount_rather_than_its_address(home):
+    async with play_with_coins(home, LARGE, views=("wallet", "mempool")) as player:
+        await player.pay("cr1qe4jpvl483s89720p0kspwcsuq9wda830mygpcf", "20")
+        await player.sign()
+        await player.press("4")
+        await player.see("Bids at", "◆ Maya →")
+        assert re.search(r"◆ Maya → \S+ 20 CR", player.text), player.text
