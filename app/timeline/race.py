@@ -181,18 +181,21 @@ class Race:
     # The conclusion ---------------------------------------------------------------------------------------------------
 
     def _name_subject(self, key: PaymentKey, shown: Sequence[PaymentKey]) -> str:
-        """Return words for a payment that tell it from the other one that is shown."""
+        """Return words for a payment that tell it from the other one that is shown, and from later ones like it."""
         subject = self._name_payment(key)
         if [*map(self._name_payment, shown)].count(subject) == 1:
-            return subject
+            sent_us = self._payments[key].sent_us
+            later = (other for other, payment in self._payments.items() if payment.sent_us > sent_us)
+            return self._name_payment(key, "your earlier") if subject in map(self._name_payment, later) else subject
         return "the first of these two payments" if key == shown[0] else "the second of these two payments"
 
-    def _name_payment(self, key: PaymentKey) -> str:
+    def _name_payment(self, key: PaymentKey, whose: str = "your") -> str:
         payment = self._payments[key]
         if payment.is_from_faucet:
             return "the faucet's payment"
         phrase = describe_action(read_transfer(payment.action) or payment.action, self._holders)
-        return f"your payment to {clean(phrase.object, PAYEE_LETTERS)}" if phrase.verb == "pay" else "your transaction"
+        what = f"payment to {clean(phrase.object, PAYEE_LETTERS)}" if phrase.verb == "pay" else "transaction"
+        return f"{whose} {what}"
 
     def _count_blocks(self, at_us: TimeUs) -> str:
         counts = []

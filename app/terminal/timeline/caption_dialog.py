@@ -23,6 +23,11 @@ NEW: Final = (
     "Your caption will be shown with the current screen and selection. Press esc to add a bookmark without a caption."
 )
 ELSEWHERE: Final = "It stays on the screen that it was written for. To caption this one, choose “Add another”."
+NO_EXPERIMENT: Final = (
+    "Your caption will be shown on this screen, but it doesn't bring back an experiment or its result."
+)
+EXPERIMENTS: Final = ("lab", "tamper")
+"""The screens whose content is more than a selection."""
 NO_SCREEN: Final = "Captions can't be linked to this page, so yours will appear on whichever screen is open."
 
 
@@ -119,4 +124,6 @@ def _describe(session: Session, bookmark: Bookmark, location: Location) -> str:
         editing = f"You are editing caption {index + 1} of {len(slides)}."
         is_elsewhere = read_location(bookmark).screen not in ("", location.screen)
         return f"{editing} {ELSEWHERE}" if is_elsewhere else editing
+    if location.screen in EXPERIMENTS:
+        return NO_EXPERIMENT
     return NEW if location.screen else NO_SCREEN

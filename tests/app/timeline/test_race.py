@@ -235,6 +235,16 @@ def test_a_payment_that_was_sped_up_is_not_said_to_be_dropped():
     )
 
 
+def test_an_undone_payment_is_distinguished_from_a_later_one_to_the_same_person():
+    run = play(is_cut=True).copy()
+    run.run_until(run.now_us + 600 * SECOND)
+    signed = sign_action(run.world, 0, Transfer(Holders(run.world).find("Omar"), COIN), USER.copy())
+    run.submit(c.SubmitTransaction(0, encode_transaction(signed)))
+    result = compare(run, switch_to(run, "ghost"))
+    assert "your earlier payment to Omar" in result.build_heat(result.find_first_heat()).conclusion.text
+    assert "your payment to Omar" in result.build_heat(0).conclusion.text
+
+
 def mine(seed):
     """A run in which the user has only what she has mined."""
     run = build(apply_settings(read_shipped_scenario("sandbox"), ["traffic.rate_per_s=0.05"]), seed)

@@ -87,6 +87,7 @@ class ConsensusPage(Panels, RunScreen):
     ConsensusPage .buttons { height: 1; padding: 0 1; }
     ConsensusPage .buttons Button { margin-right: 1; }
     ConsensusPage #consensus-chosen { width: auto; margin-right: 1; color: $muted; }
+    ConsensusPage.-for-audience #consensus-chosen { visibility: hidden; }
     """
 
     _tally = getters.query_one(TallyView)

@@ -284,3 +284,11 @@ async def test_a_caption_returns_to_its_metric(start_still: Any) -> None:
         view = app.get_view()
         view._readings.read(60)
         await check_return(app, pilot, lambda index: view.select(("height", "fee_mean")[index]))
+
+
+@in_module
+async def test_a_caption_in_the_lab_does_not_promise_its_result(story_app: Any) -> None:
+    async with story_app((120, 36), "included") as (app, pilot):
+        await pilot.press("6", *in_menu("Bookmark"))
+        assert "it doesn't bring back" in app.get_text()
+        await pilot.press("escape")
