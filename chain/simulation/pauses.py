@@ -3,8 +3,8 @@
 This is the one definition for the verdict and the screens. It only measures; stalls.py judges.
 """
 
-from collections.abc import Callable, Iterator
-from operator import itemgetter
+from collections.abc import Callable, Iterator, Sequence
+from operator import attrgetter, itemgetter
 from typing import Final, NamedTuple
 
 from chain.consensus.base import Finality
@@ -23,7 +23,7 @@ from chain.simulation.halts import (
     leave_out_idle_time,
 )
 from chain.simulation.joining import Joining, is_voted
-from chain.simulation.safety import has_fixed_depth
+from chain.simulation.safety import counts_signers, has_fixed_depth
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -111,13 +111,31 @@ def list_pauses(world: World) -> list[Pause]:
     """Return all pauses of a run. Long ones leave out the time in which a protocol file may rest."""
     if not _is_finality_due(world):
         return []
+    return _measure_pauses(world, _iter_finals(world))
+
+
+def list_mentioned(world: World, pauses: Sequence[Pause]) -> list[Pause]:
+    """Return the long ones among a run's pauses, and those of the best chain while some nodes went on without it."""
+    long = [pause for pause in pauses if pause.is_long]
+    if not counts_signers(world):
+        return long
+    of_chain = (pause for pause in _measure_pauses(world, _iter_finals_of_chain(world)) if pause.is_long)
+    hidden = [pause for pause in of_chain if not any(_overlap(pause.gap, other.gap) for other in long)]
+    return sorted([*long, *hidden], key=attrgetter("gap"))
+
+
+def _overlap(gap: Gap, other: Gap) -> bool:
+    return gap.since_us < other.until_us and other.since_us < gap.until_us
+
+
+def _measure_pauses(world: World, finals: Iterator[tuple[TimeUs, BlockRecord]]) -> list[Pause]:
     holders = count_holders(world, world.get_canonical())
     pace = compute_pace(world, holders, is_first=True)
     later_pace = compute_pace(world, holders)
     pauses = []
     since_us = TimeUs(0)
     final = world.tree.records[0]
-    for at_us, latest in _iter_finals(world):
+    for at_us, latest in finals:
         if latest.height > final.height:
             pauses.append(Pause(Gap(since_us, at_us), final, pace))
             since_us = at_us
@@ -154,7 +172,17 @@ def _iter_finals(world: World) -> Iterator[tuple[TimeUs, BlockRecord]]:
     elif has_fixed_depth(world):  # asking the fork choice would take long
         later = world.consensus.depth - 1
         yield from ((joined_us, record.get_ancestor(record.height - later)) for record, joined_us in joined)
+    elif counts_signers(world):  # a branch can make blocks final although it is not the best one
+        for record, joined_us in joined:
+            yield joined_us, world.get_finalized(joined_us)
+            yield joined_us, world.view(record.origin, joined_us).get_finalized()
     else:
-        declared_us = {int(record.final_us.min()) for record, _ in joined if record.final_us is not None}
-        moments_us = declared_us | {joined_us for _, joined_us in joined} | {world.now_us}
-        yield from ((at_us, world.get_finalized(at_us)) for at_us in map(TimeUs, sorted(moments_us)))
+        yield from _iter_finals_of_chain(world)
+
+
+def _iter_finals_of_chain(world: World) -> Iterator[tuple[TimeUs, BlockRecord]]:
+    """Yield the same for an observer without network delay, who follows the best chain."""
+    joined = Joining(world).list_joined()
+    declared_us = {int(record.final_us.min()) for record, _ in joined if record.final_us is not None}
+    moments_us = declared_us | {joined_us for _, joined_us in joined} | {world.now_us}
+    yield from ((at_us, world.get_finalized(at_us)) for at_us in map(TimeUs, sorted(moments_us)))

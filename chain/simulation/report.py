@@ -18,7 +18,7 @@ from chain.simulation.faults import ActiveFault
 from chain.simulation.halts import Gap, compute_sync_delay_us, list_gaps, list_halts
 from chain.simulation.history import Record
 from chain.simulation.joining import Joining
-from chain.simulation.pauses import Pause, list_pauses
+from chain.simulation.pauses import Pause, list_mentioned, list_pauses
 from chain.simulation.reorgs import find_reorgs
 from chain.simulation.safety import count_lost_finals, counts_signers, list_conflicting_finals
 from chain.simulation.simulation import Simulation
@@ -123,8 +123,7 @@ def _compute_notes(world: World, path: list[BlockRecord], pauses: list[Pause], l
         "late_finality_seconds": late_us / SECOND,
         "finality_pauses": [
             {**_write_period(pause.gap), "usual_seconds": pause.pace.usual_us / SECOND, "is_first": pause.is_first}
-            for pause in pauses
-            if pause.is_long
+            for pause in list_mentioned(world, pauses)
         ],
     }
 

@@ -126,6 +126,19 @@ def test_every_long_pause_is_mentioned_and_every_finished_stall_is_one(protocol,
             check_verdict(verdict, pauses, protocol, get_limits(protocol, nodes))
 
 
+@pytest.mark.parametrize("seed", range(20) if IS_FULL else range(4))
+@pytest.mark.parametrize(
+    ("protocol", "variant"),
+    [("delegated-proof-of-stake", {"irreversible": "bitshares"}), ("proof-of-authority", {"variant": "aura"})],
+)
+def test_finality_that_advances_on_a_lighter_branch_is_not_stuck(protocol, variant, seed):
+    lag = {"at": f"{FAULT_S + 3 * seed}s", "command": "lag", "where": "half", "by": "6s", "for": "2m"}
+    observer = Observer(begin(protocol, 7, [lag], seed, **variant))
+    pauses = observer.watch_until(400)
+    verdict = chainroom.compute_report(observer.run)["verdict"]
+    assert all(is_seen(stall, pauses) for stall in list_stalls(verdict))
+
+
 def judge(run, end_s):
     run.run_until(end_s * SECOND)
     return chainroom.compute_report(run)["verdict"]

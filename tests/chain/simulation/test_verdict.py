@@ -142,7 +142,6 @@ def check_no_alarm(run: Simulation) -> None:
     [
         ("proof-of-work consensus.mining=manual", (), []),
         ("proof-of-work", ("1m stop all for 40s",), [("blocks", False)]),
-        (VARIANTS[-1], ("40s lag half 8s for 150s",), [("finality", False)]),  # the late blocks are all lost
         ("raft consensus.election_timeout=40s", (), []),
         ("tendermint", ("1m partition half for 15s",), []),
         ("tendermint", ("1m partition half for 35s", "3m stop half"), [("blocks", False), ("blocks", True)]),
@@ -263,3 +262,14 @@ def test_a_payment_that_the_base_fee_has_overtaken_does_not_count_as_waiting(rat
     highest_fee = max(record.block.header.base_fee_per_gas for record in path[-MANY_BLOCKS:])
     assert (payment.signed.transaction.max_fee_per_gas >= highest_fee) == bool(expected)
     assert list_passed_over(world, path, 0).count(payment) == expected
+
+
+def test_a_pause_of_the_best_chain_is_a_note_while_some_nodes_make_blocks_final() -> None:
+    run = begin(VARIANTS[-1], "40s lag half 8s for 150s")
+    run.run_until(180 * SECOND)
+    assert run.world.view(0).get_finalized().height > run.world.get_finalized().height + 10
+    run.run_until(240 * SECOND)
+    verdict = compute_verdict(run.world)
+    [pause] = verdict["notes"]["finality_pauses"]
+    assert pause["seconds"] > 100
+    assert not verdict["halts"]
