@@ -39,6 +39,8 @@ OURS = [ROOT / name for name in ("app", "chain", "chainroom", "themes", "saves",
 FOLDERS = ("components", "site", "worker")
 AT_THE_TOP = ("index.html", "offline.js")
 """These are beside the hashed folders: the page, and its service worker, which only covers its own folder."""
+STAGING = ".staging-"
+"""Begins the name of a folder that is being built. A killed build leaves it behind, and the next one removes it."""
 RELOAD = 'document.getElementById("reload").onclick = () => { location.reload(); return false }'
 """Reloading keeps the link. This script is inside the page, as it is needed when no other has arrived."""
 
@@ -86,7 +88,7 @@ def copy_filled(source: Path, target: Path, values: dict[str, str]) -> None:
 @contextmanager
 def stage_folder(target: Path) -> Iterator[tuple[Path, Path]]:
     """Yield a folder that becomes the target, and one for scratch files. A failed build leaves nothing behind."""
-    with TemporaryDirectory(dir=target.parent, prefix=".") as temporary:
+    with TemporaryDirectory(dir=target.parent, prefix=STAGING) as temporary:
         staged = Path(temporary, "made")
         staged.mkdir()
         yield staged, Path(temporary)
@@ -145,7 +147,8 @@ def build(site: Path, url: str) -> None:
         with stage_folder(ours) as (staged, scratch):
             build_ours(staged, third_party, scratch)
     write_top(site, third_party, ours, url)
-    for folder in {*site.glob("packages-*"), *site.glob("chainroom-*")} - {third_party, ours}:
+    built = {*site.glob("packages-*"), *site.glob("chainroom-*"), *site.glob(f"{STAGING}*")}
+    for folder in built - {third_party, ours}:
         shutil.rmtree(folder)
 
 
