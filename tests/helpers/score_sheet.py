@@ -198,8 +198,11 @@ class ScoreSheet:
                 vote.answers[student.key] = self.note(None)
 
     def lift_ban(self, student: Student) -> None:
-        student.ended_sanctions |= student.sanctions
-        student.sanctions.add(self.note("removed"))
+        """A ban becomes a removal, which is the same one if both computers lift it."""
+        self.note()
+        bans = {sanction for sanction in student.sanctions - student.ended_sanctions if sanction.value == "banned"}
+        student.ended_sanctions |= bans
+        student.sanctions |= {ban._replace(value="removed") for ban in bans}
 
     def list_earlier(self, name: str) -> list[Student]:
         """Return those whose points the teacher can give to the seated student of this name."""
@@ -325,8 +328,11 @@ class ScoreSheet:
         self.changes |= file.changes if network or continuing is file else file.changes - file.network_changes
         if network:
             self.network_changes.add(self.note().time)
+        presences = {key: student.facts["presence"] for key, student in continuing.students.items()}
         for key, student in file.students.items():
             self.students.setdefault(key, student).merge(student)
+        for key, presence in presences.items():  # giving way to a namesake has no time, so the continuing copy decides
+            keep_later(self.students[key].facts, {"presence": presence})
         for time, vote in file.rounds.items():
             self.rounds.setdefault(time, vote).merge(vote)
         self.united |= file.united

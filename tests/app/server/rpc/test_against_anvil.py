@@ -43,7 +43,7 @@ def anvil(tmp_path_factory: pytest.TempPathFactory) -> str:
     machine = "arm64" if platform.machine().lower() in ("arm64", "aarch64") else "amd64"
     package = f"@foundry-rs/anvil-{sys.platform}-{machine}@{ANVIL_VERSION}"
     subprocess.run([shutil.which("npm") or "npm", "pack", "--silent", package], cwd=folder, check=True)
-    shutil.unpack_archive(next(folder.glob("*.tgz")), folder, filter="data")
+    subprocess.run(["tar", "-xzf", next(folder.glob("*.tgz")).name], cwd=folder, check=True)
     program = next(folder.glob("package/bin/anvil*"))
     program.chmod(0o755)
     return str(program)
