@@ -165,7 +165,8 @@ async def _import(user, export, name, *more):
     diary.named[name] = export.state.copy(id=export.state.id)
     saves = user.shelf.read_saves()
     for added in sorted({name, *saves} - (names - {name})):  # with keys, the class's present runs come along
-        diary.named.setdefault(added, saves[added].copy(id=saves[added].id))
+        if added not in user.shelf.read_automatic():  # an automatic save may be renamed later
+            diary.named.setdefault(added, saves[added].copy(id=saves[added].id))
         diary.note_copy(saves[added])
 
 
