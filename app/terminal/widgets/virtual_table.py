@@ -206,7 +206,7 @@ def _take_widths(columns: tuple[Column, ...], width: int, *, has_spares: bool) -
     for index, column in enumerate(columns):
         if column.is_spare and not has_spares:
             continue
-        least = 4 if column.is_flexible or not index else max(4, min(8, 2 * column.width // 3))
+        least = max(4, min(8, 2 * column.width // 3)) if index else 4
         if left < min(column.width, least):
             break
         widths[index] = min(column.width, left)
