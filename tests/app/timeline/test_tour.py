@@ -1,6 +1,7 @@
 """The tour's steps, without a screen."""
 
 import os
+import re
 
 import pytest
 
@@ -66,9 +67,9 @@ def test_the_second_payment_is_undone_and_the_words_say_what_follows(seed):
     payment = tourist.pay()
     scene = tourist.wait_for(Step.HEAL)
     paid_in = TransactionViews(tourist.world, tourist.session.now_us, 0).find(payment).block
-    assert f"the payment is in block #{paid_in.height}′." in scene.text
+    assert re.search(rf"the payment is in block #{paid_in.height}[a-z]?′\.", scene.text)  # three rivals have letters
     heal(tourist.session)
-    assert f"Block #{paid_in.height}′ went stale" in tourist.wait_for(Step.UNDONE, Step.RACE).text
+    assert re.search(f"Block #{paid_in.height}[a-z]?′ went stale", tourist.wait_for(Step.UNDONE, Step.RACE).text)
     while tourist.scene.step is not Step.RACE:
         tourist.run(2)
     view = TransactionViews(tourist.world, tourist.session.now_us, 0).find(payment)
