@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from app.base.formatting import format_span
-from app.run.futures.payment_comparison import PaymentCourse, PaymentKey, RunCourse, Stage
+from app.run.futures.payment_comparison import PaymentCourse, PaymentKey, RunCourse
 from chain.consensus.base import Finality
 from chain.units import HOUR, MINUTE, NEVER, SECOND
 
@@ -16,11 +16,6 @@ DEPTH_CAVEAT: Final = "Sooner isn't safer: finality by depth can still be undone
 OTHER_CAVEAT: Final = "Sooner doesn't mean safer: the two define “final” differently."
 _ON_CHAIN: Final = ("confirmed", "final", "failed")
 _TIMES: Final = {1: "once", 2: "twice"}
-_AFTER_UNDOING: Final[dict[Stage, str]] = {
-    "dropped": " for good",
-    "in a block again": ", then includes it again",
-    "final": ", then includes it again",
-}
 
 
 class Conclusion(NamedTuple):
@@ -144,7 +139,7 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     wait = format_span(included.at_us - course.sent_us)
     paid = f"puts {what} in a block after {wait}"
     if course.is_undone:
-        return f"{paid} but undoes it{_AFTER_UNDOING.get(last.stage, '')}"
+        return f"{paid} but undoes it{_describe_return(course)}"
     if not is_canonical:
         return f"{paid} but only on your node's own branch"
     if last.stage == "final" and course.is_one_sided:
@@ -156,3 +151,11 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     if course.state == "final":
         return f"{paid} but makes it final only for other nodes"
     return f"{paid} but doesn't make it final"
+
+
+def _describe_return(course: PaymentCourse) -> str:
+    """Return what becomes of a payment after it has been undone."""
+    stage = course.turns[-1].stage
+    if stage not in ("in a block again", "final"):
+        return " for good" if stage == "dropped" else ""
+    return ", then includes it again" if course.state in _ON_CHAIN else ", then has it only on your node's own branch"

@@ -35,7 +35,8 @@ RIVALS = [name for name in PROTOCOLS if name != "proof-of-work"] if os.environ.g
 
 NAMES = list(PROTOCOLS)
 ROUNDS = 20 if os.environ.get("CHAINROOM_FULL") else 2
-SEEDS = range(ROUNDS * len(NAMES))
+RETURNS_ON_ONE_SIDE = 132
+SEEDS = sorted({*range(ROUNDS * len(NAMES)), RETURNS_ON_ONE_SIDE})
 
 
 @cache
