@@ -314,7 +314,10 @@ class Panels(Choosing):
             widget.display = panel in visible
             if panel is first:
                 box = (panel if beside else there[0]).widget.parent  # it is laid out already, unlike the panel
-                width = (box.size.width if isinstance(box, Widget) else 0) or self.size.width
+                width = box.size.width if isinstance(box, Widget) else 0
+                if not width:  # it was hidden, so the tabs are fitted again in the next frame
+                    width = self.size.width
+                    self._folded = None
                 title = build_tabs([panel.title for panel in turning], indices, width - FRAME, own=lead)
                 widget.border_subtitle = "" if self.app.is_for_audience else NEXT
             elif widget.border_subtitle == NEXT.markup:

@@ -9,6 +9,7 @@ from functools import cache, cached_property
 from inspect import get_annotations
 from typing import Annotated, Final, TypeAlias, TypeVar
 
+from textual.containers import VerticalScroll
 from textual.reactive import Reactive
 from textual.widget import Widget
 from textual.worker import Worker
@@ -33,7 +34,8 @@ def forget_run(widget: Widget) -> None:
         elif isinstance(dropped := vars(widget).pop(name, None), Worker):
             dropped.cancel()
     if names:
-        widget.scroll_to(0, 0, animate=False, immediate=True)
+        for scrolled in (widget, *widget.query_children(VerticalScroll)):
+            scrolled.scroll_to(0, 0, animate=False, immediate=True)
         widget.refresh(layout=True)
 
 
