@@ -58,5 +58,5 @@ async def test_a_rehearsed_drill_counts_all_who_share_a_tablet_and_shows_no_earl
         await expect(phone.locator("#bait > h2")).to_have_text("Your answer was counted.")
         await expect(phone.locator("#bait-sign")).to_have_count(0)
         await press_next(desktop, (await api.get("/class")).json()["next"]["label"])
-        await expect(desktop.locator("#bait")).to_contain_text("1 signed, and 1 rejected it.")
+        await expect(desktop.locator("#conductor")).to_contain_text("1 signed, and 1 rejected it.")
         await expect(phone.locator("#bait")).to_contain_text("Your answer was counted.It was a scam")
