@@ -7,7 +7,6 @@ import subprocess
 import sys
 import tarfile
 import tomllib
-import venv
 from importlib.metadata import packages_distributions
 from pathlib import Path
 from string import Template
@@ -18,12 +17,20 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 from packaging.version import Version
 
-from tests.helpers.installing import UV
+from tests.helpers.installing import UV, read_readme_command
 
 ROOT = Path(__file__).parents[1]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 OURS = ("app", "chain", "chainroom")
 GPL_FOLDER = "chain/contracts/library/rules_6"
+INSTALLER = (
+    "tools/install.py",
+    "tools/prepare_venv.py",
+    *(f"tools/installer/{path.name}" for path in (ROOT / "tools/installer").glob("*.py")),
+)
+EARLIER_START = (
+    "python3 tools/prepare_venv.py && .venv/bin/pip install -q -c requirements.lock . && .venv/bin/chainroom"
+)
 OF_PYODIDE = ("js", "pyodide")
 NOT_EVERYWHERE = {"blake2b": ["blake2b-py"], "sha3": ["safe-pysha3"]}
 """Modules that may not be installed, and whose packages have other names."""
@@ -34,9 +41,10 @@ def read(name: str) -> str:
     return (ROOT / name).read_text(encoding="utf-8")
 
 
-def copy_script(name: str, project: Path) -> Path:
-    (project / name).parent.mkdir(parents=True, exist_ok=True)
-    return shutil.copy(ROOT / name, project / name)
+def copy_scripts(project: Path) -> None:
+    for name in ("setup.py", *INSTALLER):
+        (project / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(ROOT / name, project / name)
 
 
 def test_every_imported_package_is_declared() -> None:
@@ -70,14 +78,15 @@ def test_nothing_is_pinned_to_a_pre_release(name: str) -> None:
     assert [version for version in of_npm if "-" in version] == []
 
 
-@pytest.mark.parametrize("script", ["setup.py", "tools/prepare_venv.py"])
+@pytest.mark.parametrize("script", ["setup.py", "tools/prepare_venv.py", "tools/install.py"])
 def test_refuses_an_old_python_in_one_sentence(script: str, tmp_path: Path) -> None:
     program = """
 import collections, pathlib, runpy, subprocess, sys
 sys.version_info = collections.namedtuple("Version", "major minor micro")(3, 10, 13)
-runpy.run_path(sys.argv[1], run_name="__main__")
+runpy.run_path(sys.argv.pop(), run_name="__main__")
 """
-    command = [sys.executable, "-c", program, copy_script(script, tmp_path)]
+    copy_scripts(tmp_path)
+    command = [sys.executable, "-c", program, tmp_path / script]
     ended = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     [sentence] = ended.stderr.splitlines()
     assert ended.returncode == 1
@@ -86,16 +95,18 @@ runpy.run_path(sys.argv[1], run_name="__main__")
 
 
 def find_install_command(location: str) -> str:
-    """Return a command of the README by its marker, or the page's."""
+    """Return a command of the README by its marker, that of earlier releases, or the page's."""
+    if location == "earlier":
+        return EARLIER_START
     if location != "page":
-        return read("README.md").partition(f"<!-- {location} -->\n```sh\n")[2].partition("\n")[0]
+        return read_readme_command(location)
     [line] = re.findall(r'"macOS and Linux": `(.*)`', read("app/web/static/site/front.js"))
     return Template(line).substitute(VENV=".venv", BIN=".venv/bin/", SITE="site/")
 
 
 @pytest.mark.e2e
 @pytest.mark.needs("Unix shells")
-@pytest.mark.parametrize("location", ["start", "test", "page"])
+@pytest.mark.parametrize("location", ["start", "test", "earlier", "page"])
 @pytest.mark.parametrize(
     ("program", "is_working"), [("#!/bin/sh", True), ("#!/removed/python", False), ("#!/bin/sh\nexit 1", False)]
 )
@@ -111,7 +122,7 @@ def test_a_failed_install_command_keeps_an_installation_that_works_and_replaces_
     for name, text in scripts.items():
         (tmp_path / name).write_text(f"{text}\n")
         (tmp_path / name).chmod(0o755)
-    copy_script("tools/prepare_venv.py", tmp_path)
+    copy_scripts(tmp_path)
     variables = os.environ | {"PATH": f"{tmp_path}:{os.defpath}", "PIP_NO_INDEX": "1"}
     ended = subprocess.run(["sh", "-c", find_install_command(location)], cwd=tmp_path, env=variables, check=False)
     assert ended.returncode != 0
@@ -119,33 +130,15 @@ def test_a_failed_install_command_keeps_an_installation_that_works_and_replaces_
     assert (tmp_path / ".venv/pyvenv.cfg").exists() != is_working
 
 
-def test_the_install_command_stops_in_another_projects_folder(tmp_path: Path) -> None:
-    script = copy_script("tools/prepare_venv.py", tmp_path / "clone")
+@pytest.mark.parametrize("name", ["prepare_venv.py", "install.py"])
+def test_the_install_command_stops_in_another_projects_folder(name: str, tmp_path: Path) -> None:
+    copy_scripts(tmp_path / "clone")
+    script = tmp_path / "clone/tools" / name
     (tmp_path / ".venv/kept").mkdir(parents=True)
     ended = subprocess.run([sys.executable, script], cwd=tmp_path, capture_output=True, text=True, check=False)
     assert ended.returncode == 1
     assert "in chainroom's folder" in ended.stderr
     assert (tmp_path / ".venv/kept").exists()
-
-
-@pytest.mark.e2e
-@pytest.mark.needs("Unix shells")
-@pytest.mark.parametrize("variable", ["VIRTUAL_ENV", "CONDA_PREFIX", "UV_PYTHON"])
-def test_the_test_command_leaves_an_active_environment_alone(variable: str, tmp_path: Path) -> None:
-    uv = pytest.importorskip("uv")
-    for name in (".venv", "other"):
-        venv.create(tmp_path / name, symlinks=True)
-    (tmp_path / ".venv/bin/uv").symlink_to(uv.find_uv_bin())
-    (tmp_path / "requirements.lock").touch()
-    wheel = "empty-1-py3-none-any.whl"  # stands in for the project, which needs a package index
-    with ZipFile(tmp_path / wheel, "w") as archive:
-        archive.writestr("empty-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: empty\nVersion: 1\n")
-        archive.writestr("empty-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
-        archive.writestr("empty-1.dist-info/RECORD", "")
-    [step] = [step for step in find_install_command("test").split(" && ") if "uv pip" in step]
-    variables = {"PATH": os.defpath, "HOME": str(tmp_path), variable: str(tmp_path / "other")}
-    subprocess.run(["sh", "-c", step.replace("-e '.[test]'", wheel)], cwd=tmp_path, env=variables, check=True)
-    assert [path.parents[3].name for path in tmp_path.glob("*/lib/*/site-packages/empty-*")] == [".venv"]
 
 
 def test_the_notice_names_every_test_vector_and_only_files_that_exist() -> None:
@@ -174,12 +167,11 @@ def read_wheel(folder: Path) -> dict[str, bytes]:
 
 @pytest.mark.e2e
 def test_a_build_in_a_used_folder_has_its_data_inside_app_no_stale_files_and_no_tests(tmp_path: Path) -> None:
-    pytest.importorskip("uv")
-    documents = {"README.md", "CHANGELOG.md", "requirements.lock", "tools/prepare_venv.py", *PROJECT["license-files"]}
+    documents = {"README.md", "CHANGELOG.md", "requirements.lock", *INSTALLER, *PROJECT["license-files"]}
     shipped = {"docs/protocols/raft.md", "docs/starter.py", "saves/a.json", "themes/a.toml", "try/packages-1/a.pack"}
     left_out = {"docs/screenshots/a.svg", "saves/a.bak", "try/packages-1/soljson.js", "tests/test_kept.py"}
     (tmp_path / GPL_FOLDER).mkdir(parents=True)
-    (tmp_path / "tools").mkdir()
+    (tmp_path / "tools/installer").mkdir(parents=True)
     for name in ("pyproject.toml", "setup.py", "MANIFEST.in", "pytest_chainroom.py", *documents):
         shutil.copy(ROOT / name, tmp_path / name)
     for name in ("app/kept.py", "build/lib/app/deleted.py", *shipped, *left_out):

@@ -11,6 +11,12 @@ UV = (sys.executable, "-m", "uv", "--quiet")
 NOT_NEEDED = shutil.ignore_patterns(".*", "__pycache__", "*.egg-info", "node_modules", "tests", "tools", "try", "dist")
 
 
+def read_readme_command(marker: str) -> str:
+    """Return the command between two markers in the README."""
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+    return readme.partition(f"<!-- {marker} -->\n```sh\n")[2].partition("\n")[0]
+
+
 def build_wheel(source: Path) -> str:
     subprocess.run([*UV, "build", "--wheel"], cwd=source, check=True)
     return str(next(source.glob("dist/*.whl")))

@@ -38,7 +38,6 @@ print(paths.get_shipped_manual(), paths.get_shipped_saves(), paths.get_shipped_t
 @pytest.fixture(scope="module", params=ROUTES)
 def installed(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A virtual environment outside the checkout."""
-    pytest.importorskip("uv")
     if request.param != "wheel" and not os.environ.get("CHAINROOM_FULL"):
         pytest.skip("another build and another tour: set CHAINROOM_FULL=1")
     return install(request.param, tmp_path_factory.mktemp(request.param))

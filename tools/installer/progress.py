@@ -1,0 +1,116 @@
+"""Runs one step of the installation, and shows that it is under way.
+
+In a terminal, one line shows the step, its time and the tool's latest message. Elsewhere, only the step is printed.
+All of it goes to standard error, so that the output of the command that follows can be redirected.
+"""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from io import BufferedReader
+from typing import Final
+
+REDRAW_S: Final = 0.1
+TIME_TO_STOP_S: Final = 2
+SPINNER: Final = "|/-\\"
+INTERRUPTED: Final = (-signal.SIGINT, 128 + signal.SIGINT, 0xC000013A)
+"""The exit codes of a process that Ctrl+C has ended. The last is that of Windows."""
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """How a step ended."""
+
+    has_succeeded: bool
+    output: str
+
+
+def say(text: str) -> None:
+    """Print a line."""
+    print(text, file=sys.stderr, flush=True)
+
+
+def run_step(title: str, command: Sequence[str], variables: Mapping[str, str] = os.environ) -> Outcome:
+    """Run a command under a title. Raise ``KeyboardInterrupt`` if Ctrl+C ends it."""
+    line = _StatusLine(title)
+    variables = {**variables, "PYTHONIOENCODING": "utf-8", "PYTHONUNBUFFERED": "1", "NO_COLOR": "1"}
+    try:
+        process = subprocess.Popen(command, env=variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    except OSError as error:
+        line.finish("failed")
+        return Outcome(False, str(error))
+    output = bytearray()
+    reader = threading.Thread(target=_collect, args=(process.stdout, output), daemon=True)
+    reader.start()
+    try:
+        while reader.is_alive():
+            line.update(output.decode(errors="replace"))
+            reader.join(REDRAW_S)
+        if process.wait() in INTERRUPTED:
+            raise KeyboardInterrupt
+    except KeyboardInterrupt:
+        _stop(process)
+        line.finish("interrupted")
+        raise
+    line.finish("failed" if process.returncode else "done")
+    return Outcome(process.returncode == 0, output.decode(errors="replace"))
+
+
+def _collect(stream: BufferedReader, output: bytearray) -> None:
+    with stream:
+        while chunk := stream.read1():
+            output.extend(chunk)
+
+
+def _stop(process: subprocess.Popen[bytes]) -> None:
+    """Give a tool that has received Ctrl+C too the time to clean up."""
+    with suppress(subprocess.TimeoutExpired):
+        process.wait(TIME_TO_STOP_S)
+    process.terminate()
+    process.wait()
+
+
+class _StatusLine:
+    def __init__(self, title: str) -> None:
+        self._title = title
+        self._started_s = time.monotonic()
+        self._is_live = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
+        self._asked_at = 0
+        if not self._is_live:
+            say(f"  {title}...")
+
+    def update(self, output: str) -> None:
+        """Show the latest message. An unfinished line may be a question, as when an index wants a user name."""
+        if output.endswith(": "):
+            self._ask(output)
+            return
+        spinner = SPINNER[int(time.monotonic() / REDRAW_S) % len(SPINNER)]
+        message = output.strip().rpartition("\n")[2].strip()
+        self._draw(f"{spinner} {self._title} ({self._measure_s():.0f} s)  {message}")
+
+    def finish(self, result: str) -> None:
+        """Leave the step on the screen, with its result."""
+        self._draw(f"  {self._title}: {result} ({self._measure_s():.0f} s)", end="\n")
+
+    def _ask(self, output: str) -> None:
+        if self._asked_at != len(output):
+            self._asked_at = len(output)
+            self._draw("", end="\r")
+            print(output.rpartition("\n")[2], end="", file=sys.stderr, flush=True)
+
+    def _measure_s(self) -> float:
+        return time.monotonic() - self._started_s
+
+    def _draw(self, text: str, end: str = "") -> None:
+        """Overwrite the line without escape sequences, which the Command Prompt may not understand."""
+        if self._is_live:
+            width = shutil.get_terminal_size().columns - 1
+            plain = "".join(letter for letter in text if letter.isprintable())
+            print(f"\r{plain[:width]:{width}}", end=end, file=sys.stderr, flush=True)
