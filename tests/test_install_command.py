@@ -83,7 +83,7 @@ def test_uv_is_used_if_pip_only_has_more_sources_but_without_settings_of_its_own
 def test_pip_takes_over_if_uv_fails(project: SmallProject) -> None:
     ended = project.start(FAILING_UV="1")
     assert ended.stdout == "first\n"
-    assert len(project.list_uv_calls()) == 1
+    assert "with uv: failed" in ended.stderr
 
 
 def test_a_setting_that_would_install_elsewhere_is_named(project: SmallProject) -> None:

@@ -20,6 +20,7 @@ from typing import Final
 REDRAW_S: Final = 0.1
 TIME_TO_STOP_S: Final = 2
 SPINNER: Final = "|/-\\"
+DONE: Final = "done"
 INTERRUPTED: Final = (-signal.SIGINT, 128 + signal.SIGINT, 0xC000013A)
 """The exit codes of a process that Ctrl+C has ended. The last is that of Windows."""
 
@@ -59,7 +60,7 @@ def run_step(title: str, command: Sequence[str], variables: Mapping[str, str] = 
         _stop(process)
         line.finish("interrupted")
         raise
-    line.finish("failed" if process.returncode else "done")
+    line.finish("failed" if process.returncode else DONE)
     return Outcome(process.returncode == 0, output.decode(errors="replace"))
 
 
@@ -97,7 +98,11 @@ class _StatusLine:
 
     def finish(self, result: str) -> None:
         """Leave the step on the screen, with its result."""
-        self._draw(f"  {self._title}: {result} ({self._measure_s():.0f} s)", end="\n")
+        text = f"  {self._title}: {result} ({self._measure_s():.0f} s)"
+        if self._is_live:
+            self._draw(text, end="\n")
+        elif result != DONE:
+            say(text)
 
     def _ask(self, output: str) -> None:
         if self._asked_at != len(output):
