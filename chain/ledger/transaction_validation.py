@@ -137,10 +137,14 @@ def check_balance(
 
 
 def _describe_shortfall(cost: int, balance: int, parameters: LedgerParameters, *, is_own: bool) -> str:
-    """Return the cost, rounded up, and the balance, rounded down. They are exact if they are nearly the same."""
+    """Return the cost, rounded up, and the balance, rounded down. They are exact if they are nearly the same.
+
+    A balance that would be rounded down to 0 is exact too.
+    """
     step = parameters.coin // 10**6 if cost - balance >= parameters.coin // 1000 else 1
     needed = f"{parameters.format(-(-cost // step) * step)} {COIN_SYMBOL}"
-    held = f"only {parameters.format(balance // step * step)} {COIN_SYMBOL}" if balance > 0 else "no coins"
+    rounded = balance // step * step
+    held = f"only {parameters.format(rounded or balance)} {COIN_SYMBOL}" if balance > 0 else "no coins"
     if is_own:
         return f"you need {needed} including fees, but have {held}"
     return f"the account needs {needed} including fees, but has {held}"

@@ -99,3 +99,11 @@ def test_a_shortfall_is_worded_for_the_owner_or_for_others(people, lacking, is_o
     with pytest.raises(InvalidTransaction) as refused:
         check_balance(transaction, transaction.compute_max_cost() - lacking, is_own=is_own)
     assert refused.value.message == message
+
+
+@pytest.mark.parametrize(("balance", "held"), [(0, "no coins"), (1, "only 0.000000001 CR"), (1001, "only 0.000001 CR")])
+def test_a_tiny_balance_is_not_called_zero(people, balance, held):
+    anna, ben, _, _ = people
+    with pytest.raises(InvalidTransaction) as refused:
+        check_balance(anna.pay(recipient=ben.address, amount=COIN).transaction, balance, is_own=True)
+    assert refused.value.message.endswith(f"but have {held}")
