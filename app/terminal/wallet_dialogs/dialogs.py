@@ -27,9 +27,8 @@ from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
-from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
-from app.terminal.widgets.modal import fit_width
+from app.terminal.wallet_dialogs.review import ReviewLines, Row, build_review
+from app.terminal.wallet_dialogs.widgets import HEAL_KEY
 from app.views.wallet.address_book import AddressBook, Contact, NameTaken, find_free_label
 from app.views.wallet.payments import Draft
 from app.views.wallet.wallet import Wallets, build_holder_elsewhere, get_kind
@@ -41,7 +40,6 @@ from chain.wallet.address import decode_address, is_address
 RENEW_EVERY_S: Final = 0.25
 QUICK_GAS: Final = 2_000_000
 """A transaction with more gas may run long: its preview takes turns with the interface, and is not renewed."""
-REVIEW_CELLS: Final = 76
 NARROWEST_REVIEW_CELLS: Final = 50
 
 
@@ -244,11 +242,9 @@ class ReviewDialog(Dialog):
         self.draft = draft
         self._preview = preview or app.contract_lookup.preview(draft.account.address, draft.transaction)
         self._previewed = _get_preview_basis(app, draft)
-        self._column_cells = _measure_lesson_column(app)
-        self._cells = fit_width(REVIEW_CELLS, app.size.width - self._column_cells)
         self._renewed_at: object = None
         self._outlook = app.payments.compute_outlook()
-        self._lines = Lines(_build_draft_lines(app, draft, self._preview, self._outlook, self._cells))
+        self._lines = ReviewLines(*_describe_draft(app, draft, self._preview, self._outlook))
         self._note = Static(note, classes="lead", markup=False)
         self._refusal = Static(classes="lead wrong", markup=False)
         self._outage = Static(classes="lead outage", markup=False)
@@ -257,12 +253,19 @@ class ReviewDialog(Dialog):
         options = _ask_password(app.wallets) if app.wallets.is_locked else {"last": [], "others": []}
         options["last"] = [self._refusal, self._outage, *options["last"]]  # they stay visible below a long list
         options["others"] = [self._heal, *options["others"], self._back]
-        super().__init__(Form(title, "", [self._lines, self._note], "Sign and send", width=self._cells, **options))
-        self.form.styles.margin = (0, self._column_cells, 0, 0)  # the task stays readable
-        self.set_class(bool(self._column_cells), "-beside-lesson")
+        super().__init__(Form(title, "", [self._lines, self._note], "Sign and send", **options))
+        self._make_room_for_lesson(app)
+
+    def _make_room_for_lesson(self, app: WalletProgram) -> None:
+        """Keep the task readable, if the window is wide enough for both."""
+        column_cells = _measure_lesson_column(app)
+        self.form.styles.margin = (0, column_cells, 0, 0)
+        self.set_class(bool(column_cells), "-beside-lesson")
 
     def on_mount(self) -> None:
-        """Follow the run."""
+        """Follow the run, and the layout of the screen behind."""
+        behind = self.app.screen_stack[0]
+        behind.screen_layout_refresh_signal.subscribe(self, lambda _: self._make_room_for_lesson(self.app))
         self._heal.can_focus = False  # tab and the arrows go the same way in every network
         self._show_verdict()
         self.set_interval(RENEW_EVERY_S, self._renew)
@@ -278,7 +281,7 @@ class ReviewDialog(Dialog):
             self.draft = self.app.payments.renew(self.draft)
             self._renew_preview()
             self._outlook = self.app.payments.compute_outlook()
-            self._lines.show(_build_draft_lines(self.app, self.draft, self._preview, self._outlook, self._cells))
+            self._lines.show(*_describe_draft(self.app, self.draft, self._preview, self._outlook))
             self._show_verdict()
 
     def _renew_preview(self) -> None:
@@ -324,7 +327,7 @@ def _measure_lesson_column(app: WalletProgram) -> int:
     return 0
 
 
-def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlook: Outlook, cells: int) -> list[Line]:
+def _describe_draft(app: WalletProgram, draft: Draft, preview: Preview, outlook: Outlook) -> tuple[Preview, list[Row]]:
     sender = write_account(draft.account, app.ledger)
     rows: list[Row] = [
         ("from", [(clean(draft.account.label, 40), "strong"), (f"  {sender}", "muted")]),
@@ -335,7 +338,7 @@ def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlo
         rows.insert(0, ("wallet", [(f"“{app.wallets.name}”", "text")]))
     if draft.deducted:
         preview = preview._replace(effects=(describe_deduction(draft, app.ledger), *preview.effects))
-    return [*build_preview_lines(preview, cells), *build_lines(rows, cells)]
+    return preview, rows
 
 
 def describe_deduction(draft: Draft, ledger: LedgerParameters) -> str:

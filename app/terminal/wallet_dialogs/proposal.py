@@ -11,8 +11,8 @@ from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.dialogs import build_save_dialog
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
-from app.terminal.wallet_dialogs.widgets import Lines, Span
+from app.terminal.wallet_dialogs.review import ReviewLines, Row, build_review
+from app.terminal.wallet_dialogs.widgets import Span
 from app.views.wallet.multisig_proposals import (
     MultisigProposal,
     format_proposal,
@@ -56,14 +56,12 @@ class ProposalDialog(Dialog):
                 f"Another unsent payment from this account also has nonce {nonce}. Only one of them can go through."
             )
             rows.insert(0, ("▲ nonce", [(conflict, "warning")]))
-        cells = min(84, app.size.width)
         preview = app.contract_lookup.preview(proposal.policy.address, proposal.transaction)
-        fields = [Lines([*build_preview_lines(preview, cells), *build_lines(rows, cells)])]
         super().__init__(
             Form(
                 title="Partially signed payment",
                 lead="",
-                fields=fields,
+                fields=[ReviewLines(preview, rows)],
                 button="" if proposal.missing_count else "Send",
                 act=lambda _: "send",
                 others=buttons,

@@ -9,6 +9,7 @@ from typing import Final
 from rich.cells import cell_len
 from rich.console import Console
 from rich.text import Text
+from textual.geometry import Size
 
 from app.base.formatting import format_coins, format_count, group_address
 from app.base.models import Tone
@@ -20,7 +21,8 @@ from app.run.payments.signing_warnings import Preview
 from app.run.payments.tokens import Token
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.wallet_dialogs.widgets import Line, Span
+from app.terminal.wallet_dialogs.widgets import Line, Span, draw_lines
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from chain.ledger.actions import Call, Create, Transfer
 from chain.ledger.multisig import get_address
 from chain.ledger.transaction import Transaction
@@ -30,8 +32,39 @@ from chain.wallet.address import encode_ethereum_address
 Row = tuple[str, list[Span]]
 """A label and its value."""
 _LABEL_CELLS: Final = 11
-_FRAME_CELLS: Final = 7
-"""Cells of a dialog that no text can have: its frame, its padding and its scroll bar."""
+
+
+class ReviewLines(CanvasWidget):
+    """The warnings, effects and rows of a review, wrapped for the width that it has at the moment."""
+
+    DEFAULT_CSS = "ReviewLines { height: auto; }"
+
+    def __init__(self, preview: Preview, rows: list[Row]) -> None:
+        super().__init__()
+        self._preview = preview
+        self._rows = rows
+        self._lines_by_width: dict[int, list[Line]] = {}
+
+    def show(self, preview: Preview, rows: list[Row]) -> None:
+        """Replace the content, which may change the height."""
+        if (preview, rows) != (self._preview, self._rows):
+            self._preview = preview
+            self._rows = rows
+            self._lines_by_width.clear()
+            self.refresh(layout=True)
+
+    def get_content_height(self, container: Size, viewport: Size, width: int) -> int:
+        """Return the number of lines at this width."""
+        return len(self._wrap(width))
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw the wrapped lines."""
+        draw_lines(canvas, self._wrap(canvas.width))
+
+    def _wrap(self, width: int) -> list[Line]:
+        if width not in self._lines_by_width:
+            self._lines_by_width[width] = [*_wrap_preview(self._preview, width), *_wrap_rows(self._rows, width)]
+        return self._lines_by_width[width]
 
 
 def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | None = None) -> list[Row]:
@@ -101,7 +134,7 @@ def _find_held_token(app: WalletProgram, transaction: Transaction) -> Token | No
     return next((token for token in tokens if token.address == transaction.action.recipient), None)
 
 
-def build_preview_lines(preview: Preview, dialog_cells: int) -> list[Line]:
+def _wrap_preview(preview: Preview, width: int) -> list[Line]:
     """Return the warnings and the effects. They stand above the fields, so that nobody has to scroll to them."""
     paragraphs: list[tuple[str, str, Tone]] = []
     for warning in preview.warnings:
@@ -111,19 +144,19 @@ def build_preview_lines(preview: Preview, dialog_cells: int) -> list[Line]:
     paragraphs += [("→", effect, "strong") for effect in preview.effects]
     lines: list[Line] = []
     for mark, text, tone in paragraphs:
-        for index, line in enumerate(_fill([(text, tone)], max(_LABEL_CELLS, dialog_cells - _FRAME_CELLS - 2))):
+        for index, line in enumerate(_fill([(text, tone)], max(_LABEL_CELLS, width - 2))):
             lines.append([(f"{'' if index else mark:<2}", tone), *line])
     return lines
 
 
-def build_lines(rows: list[Row], dialog_cells: int) -> list[Line]:
-    """Return rows with aligned labels, wrapped for a dialog of this width."""
-    width = max(_LABEL_CELLS, *(len(label) + 2 for label, _ in rows))
-    cells = max(_LABEL_CELLS, dialog_cells - _FRAME_CELLS - width)
+def _wrap_rows(rows: list[Row], width: int) -> list[Line]:
+    """Return rows with aligned labels."""
+    label_cells = max(_LABEL_CELLS, *(len(label) + 2 for label, _ in rows))
+    cells = max(_LABEL_CELLS, width - label_cells)
     lines: list[Line] = []
     for label, spans in rows:
         for index, line in enumerate(_fill(spans, cells)):
-            lines.append([(f"{'' if index else label:<{width}}", "muted"), *line])
+            lines.append([(f"{'' if index else label:<{label_cells}}", "muted"), *line])
     return lines
 
 

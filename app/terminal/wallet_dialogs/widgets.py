@@ -23,6 +23,19 @@ HEAL_KEY: Final = "f4"
 """Not a letter, which a field would take."""
 
 
+def draw_lines(canvas: Canvas, lines: Sequence[Line]) -> None:
+    """Draw one line per row, truncated at the right."""
+    for y, line in enumerate(lines[: canvas.height]):
+        x = 0
+        for part in line:
+            room = max(0, canvas.width - x)
+            if not isinstance(part, Offer):
+                text, tone = part
+                x = canvas.put(x, y, cut(clean(text, 400), room), tone)
+            elif measure_offer(part) <= room:
+                x = draw_button(canvas, x, y, part) + GAP
+
+
 class Lines(CanvasWidget):
     """Styled lines, truncated at the right and redrawn only when they change."""
 
@@ -39,15 +52,7 @@ class Lines(CanvasWidget):
 
     def draw(self, canvas: Canvas) -> None:
         """Draw one line per row."""
-        for y, line in enumerate(self.lines[: canvas.height]):
-            x = 0
-            for part in line:
-                room = max(0, canvas.width - x)
-                if not isinstance(part, Offer):
-                    text, tone = part
-                    x = canvas.put(x, y, cut(clean(text, 400), room), tone)
-                elif measure_offer(part) <= room:
-                    x = draw_button(canvas, x, y, part) + GAP
+        draw_lines(canvas, self.lines)
 
     def get_text(self) -> str:
         """Return the lines as plain text."""
