@@ -18,6 +18,7 @@ from app.base.formatting import plural, read_amount
 from app.base.storage.list_table import MAX_COLUMNS, WrittenRow
 from app.base.text import clean
 from app.run.advice import explain_mistake
+from app.views.wallet.amount_units import find_other_unit
 from app.views.wallet.payment_columns import (
     NUMBER,
     PaymentColumns,
@@ -26,7 +27,9 @@ from app.views.wallet.payment_columns import (
     find_amounts,
     find_columns,
     find_currencies,
+    has_total_label,
     is_heading,
+    mentions_total,
 )
 from app.views.wallet.payment_rows import join_lines, list_doubtful_lines, list_readings, read_rows
 from chain.errors import ChainroomError, InvalidInput
@@ -43,6 +46,7 @@ _AMOUNT_START: Final = re.compile(r"\D{0,4}\d")
 _AMOUNT_END: Final = re.compile(r"(\d{3}\.\d+|\d+)(?=$|[\s€$£]|(cr|coins?|euros?|eur|usd)\b)", re.IGNORECASE)
 """What may be the rest of an amount after its comma."""
 _COIN_NAMES: Final = ("", COIN_SYMBOL.casefold(), "coin", "coins", "native")
+_TOTALS_ADVICE: Final = "This looks like a row of totals, not a payment. Remove it from the list."
 _SEARCHED_CELLS: Final = 40
 """How many cells of a row are looked up as names before its columns are known."""
 
@@ -83,7 +87,7 @@ class _Layout(NamedTuple):
     width: int = 0
     """The number of the heading's cells, with the empty ones."""
     warnings: tuple[str, ...] = ()
-    """About other columns that may have been meant."""
+    """About other columns, or another unit, that may have been meant."""
 
     @property
     def is_usual(self) -> bool:
@@ -185,6 +189,8 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
         layout = _read_layout(heading, rows, resolve)
         for row in above:
             if _may_be_payment(row, layout, resolve) or _may_be_payment(row, _Layout(), resolve):
+                if has_total_label(heading.cells[:1]) and any(map(NUMBER.fullmatch, heading.cells)):
+                    raise _UnclearList(heading.line, _TOTALS_ADVICE)  # “Total, $8” passes for a heading
                 advice = "Move the heading to the top, or remove this line"
                 raise _UnclearList(
                     row.line, f"it looks like a payment, but comes before the heading on line {heading.line}. {advice}"
@@ -210,7 +216,10 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
             is_first = heading is None and row is rows[0]
             may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.written)
             advice = " If this is a heading, begin it with # or name a column “amount”." if may_be_heading else ""
-            reason = _explain_swap(row, layout, resolve) or end_sentence(explain_mistake(error, 40))
+            if _is_totals(row, layout, resolve, payments, ledger):
+                reason = _TOTALS_ADVICE
+            else:
+                reason = _explain_misplaced(row, layout, resolve) or end_sentence(explain_mistake(error, 40))
             problems[row.line] = f"line {row.line}: {reason}{advice}"
     if problems:
         return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems))
@@ -242,11 +251,14 @@ def _warn_of_currencies(rows: list[WrittenRow], layout: _Layout) -> list[str]:
     if not foreign:
         return []
     first, *others = foreign
-    text = (
-        f"Line {first.line} names “{clean(find_currency(first), 64)}”, but coins ({COIN_SYMBOL}) will be paid. "
+    return [_describe_other_unit(first.line, find_currency(first)) + _name_others(others)]
+
+
+def _describe_other_unit(line: int, unit: str) -> str:
+    return (
+        f"Line {line} names “{clean(unit, 64)}”, but coins ({COIN_SYMBOL}) will be paid. "
         "A list can't pay tokens or other currencies."
     )
-    return [text + _name_others(others)]
 
 
 def _name_others(rows: list[WrittenRow]) -> str:
@@ -255,9 +267,34 @@ def _name_others(rows: list[WrittenRow]) -> str:
     return f" Also check {'lines' if rows[1:] else 'line'} {', '.join(str(row.line) for row in rows)}."
 
 
-def _explain_swap(row: WrittenRow, layout: _Layout, resolve: Resolve) -> str:
-    """Return advice for a row whose recipient and amount have changed places; otherwise nothing."""
+def _is_totals(
+    row: WrittenRow, layout: _Layout, resolve: Resolve, above: Sequence[Transfer], ledger: LedgerParameters
+) -> bool:
+    """Return whether a row that can't be paid seems to add up others, by its label or by its amount."""
     recipient, amount, _ = layout.pick(row)
+    if resolve(recipient):
+        return False
+    if not recipient:
+        labels = row.cells
+    elif _AMOUNT_START.match(recipient):  # the number of payments
+        labels = [recipient, row.cells[0]]
+    else:
+        labels = [recipient]
+    if has_total_label(labels):
+        return True
+    if len(above) < 2 or (recipient and not any(map(mentions_total, labels))):
+        return False
+    try:
+        return read_amount(amount, ledger) == sum(payment.amount for payment in above)
+    except ChainroomError:
+        return False
+
+
+def _explain_misplaced(row: WrittenRow, layout: _Layout, resolve: Resolve) -> str:
+    """Return advice for a row whose recipient is missing, or has changed places with the amount; otherwise nothing."""
+    recipient, amount, _ = layout.pick(row)
+    if NUMBER.fullmatch(amount) and not recipient:
+        return "The recipient is missing. Enter a name or an address, or remove this line."
     if not (amount and NUMBER.fullmatch(recipient)) or NUMBER.fullmatch(amount):
         return ""
     if resolve(recipient) and not resolve(amount):  # a recipient may be called by a number
@@ -362,8 +399,10 @@ def _read_layout(heading: WrittenRow, rows: list[WrittenRow], resolve: Resolve) 
         columns, doubts = find_columns(titles, get_column, resolve)
     except UnclearHeading as error:
         raise _UnclearList(heading.line, str(error)) from None
-    warnings = tuple(f"Line {heading.line}: {doubt}." for doubt in doubts)
-    return _Layout(tuple(titles), columns, len(heading.cells), warnings)
+    warnings = [f"Line {heading.line}: {doubt}." for doubt in doubts]
+    if unit := find_other_unit(titles[columns.amount]):
+        warnings.append(_describe_other_unit(heading.line, unit))
+    return _Layout(tuple(titles), columns, len(heading.cells), tuple(warnings))
 
 
 def _list_titles(row: WrittenRow) -> list[str]:

@@ -34,6 +34,11 @@ CURRENCY: Final = (
     r"tokens?|currency|currencies|ccy|assets?|coin|symbol|ticker|"
     r"währung|devise|moneda|moeda|valuta|валюта|通貨|货币|币种"
 )
+TOTAL: Final = (
+    r"(sub)?total(s|e|es)?|sum|(gesamt|zwischen|end)?summe|gesamt(betrag)?|insgesamt|somme|suma|soma|summa|totaal|"
+    r"totalt|razem|celkem|toplam|összesen|итого?|всего|разом|σύνολο|المجموع|[合总總小][計计]|합계"
+)
+"""The labels of a row that adds up the others."""
 FILLER: Final = r"pay|paid|payment|send|transfer|full|of|the|s|in|cr"
 """Words that don't change what a heading means, as in “Pay to”."""
 NUMBER: Final = re.compile(r"(?!\d+\.\d\d?\.\d)\W{0,2}([A-Z]{2,3} )?\d[\d\s.,'’]*(\W{1,2}|[^\W\d]{1,5}|[Ee][+-]?\d+)?")
@@ -107,6 +112,18 @@ def find_amounts(cells: Sequence[str]) -> list[int]:
 def find_currencies(titles: Sequence[str]) -> list[int]:
     """Return the columns that may say what is to be paid, such as “Token address”."""
     return [column for column, title in enumerate(titles) if re.search(rf"\b({CURRENCY})\b", fold_heading(title))]
+
+
+def has_total_label(cells: Sequence[str]) -> bool:
+    """Return whether a cell says only “Total”, “Grand total:” or the like."""
+    return bool(
+        _find_named(cells, TOTAL, rf"{AMOUNT}|grand|sub|sous|g[eé]n[eé]ral|overall|net|all|to|due|payments|\d+")
+    )
+
+
+def mentions_total(cell: str) -> bool:
+    """Return whether a cell has such a label among other words. It may also be a name, like “Total Energies”."""
+    return bool(re.search(rf"\b({TOTAL})\b", fold_heading(cell)))
 
 
 def _choose_amount(titles: Sequence[str], get_column: GetColumn) -> tuple[int, list[str]]:

@@ -222,6 +222,20 @@ def test_a_script_sees_its_list_only_on_standard_error(
     assert "Line 1 pays 12" in result.stderr
 
 
+def test_a_spreadsheet_in_dollars_is_paid_with_a_warning_once_its_totals_are_removed(
+    send_list: list[str], chainroom: Chainroom, tmp_path: Path
+) -> None:
+    payments = f"date,recipient,amount (USD)\r\n1 May,{TO},12.00\r\n2 May,Main,7.50\r\n"
+    (tmp_path / "list.csv").write_bytes(f"{payments}Total,,19.50\r\n".encode("utf-8-sig"))
+    refused = chainroom(*send_list, "--password-stdin", stdin=PASSWORD)
+    assert refused.exit_code == 1
+    assert "line 4: This looks like a row of totals" in refused.stderr
+    (tmp_path / "list.csv").write_bytes(payments.encode("utf-8-sig"))
+    result = chainroom(*send_list, "--password-stdin", stdin=PASSWORD)
+    assert "Line 1 names “USD”, but coins (CR) will be paid" in result.stderr
+    assert "sent 19.5 CR" in result.stdout
+
+
 def test_the_advice_on_a_list_can_be_followed(
     chainroom: Chainroom, check_failure: CheckFailure, do: Do, restored: str, tmp_path: Path
 ) -> None:

@@ -208,3 +208,96 @@ def test_warns_that_coins_are_paid_instead_of_another_currency(title: str) -> No
 def test_says_to_put_the_recipient_first(recipient: str) -> None:
     assert read(f"5,{recipient}").problems == ("line 1: Put the recipient first, then the amount.",)
     assert "Put the amount first" in read(f"Amount,Recipient\n1,Ines\n{recipient},5").problems[0]
+
+
+@pytest.mark.parametrize(
+    ("title", "unit"),
+    [
+        ("amount (USD)", "USD"),
+        ("Amount\n[eur]", "eur"),
+        ("AMOUNT IN GBP", "GBP"),
+        ("amount_usd", "usd"),
+        ("AmountChf", "Chf"),
+        ("USD amount", "USD"),
+        ("Amount, $", "$"),
+        ("Amount/€", "€"),
+        ("Total (US dollars)", "dollars"),
+        ("Betrag in Euro", "Euro"),
+        ("Сумма, руб.", "руб"),
+        ("金額（円）", "円"),
+        ("Token amount", "Token"),
+        ("Amount PZZ", "PZZ"),
+        ("Amount (gold)", "gold"),
+        ("Amount (net, TRY)", "TRY"),
+        ("Amount (mCR)", "mCR"),
+    ],
+)
+@pytest.mark.parametrize("delimiter", ",;\t")
+def test_warns_of_another_unit_in_the_heading_of_the_amounts(title: str, unit: str, delimiter: str) -> None:
+    reading = read(f'Wages\nRecipient{delimiter}"{title}"\nOmar{delimiter}5')
+    assert (reading.amount, reading.problems) == (5 * COIN, ())
+    assert reading.warnings == (
+        f"Line 2 names “{unit}”, but coins (CR) will be paid. A list can't pay tokens or other currencies.",
+    )
+
+
+@pytest.mark.parametrize(
+    "title",
+    [
+        "Amount (CR)",
+        "amount in coins",
+        "AMOUNT DUE",
+        "Amount (net)",
+        "Amount (incl. VAT)",
+        "Amount (required)",
+        "Amount in May",
+        "Montant TTC",
+        "金額（税込）",
+        "Amount (CR);Amount (EUR)",
+        "Amount;Fee (USD)",
+    ],
+)
+def test_a_remark_in_the_heading_is_not_a_unit(title: str) -> None:
+    reading = read(f"Recipient;{title}\nOmar;5")
+    assert (reading.amount, reading.warnings) == (5 * COIN, ())
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Date,Name,Amount,Memo\n1 May,Omar,12,rent\n2 May,Ines,7.5,tea\nTotal,,19.50,",
+        "Date,Name,Amount\n1 May,Omar,12\n2 May,Ines,7.5\nTotal,2,19.50",
+        "Name,Amount\nOmar,12\nInes,7.5\n,\nGrand Total:,=SUM(B2:B3)",
+        "Name,Amount\nOmar,1200\nInes,7.5\nTOTAL,1,207.50",
+        "Name,Amount\nOmar,12\nInes,7.5\nTotal for May,19.5",
+        "Name,Amount\nOmar,12\nInes,7.5\n,19.5",
+        "Amount,Name\n12,Omar\nTotal,12",
+        "Name;Betrag\nOmar;12\nInes;7,5\nSumme;19,50 €",
+        "宛先\t金額\nOmar\t12\n合計\t12",
+        "Omar, 12\nInes, 7.5\nSubtotal, 19.5",
+        "Omar,12\nInes,7.5\nTotal,$19.50",
+    ],
+)
+def test_a_row_of_totals_is_refused_as_such(text: str) -> None:
+    line = len(text.splitlines())
+    reading = read(text)
+    assert reading.problems == (
+        f"line {line}: This looks like a row of totals, not a payment. Remove it from the list.",
+    )
+    assert reading.bad_line == line
+
+
+@pytest.mark.parametrize(
+    ("row", "cause"),
+    [("Omr,19", "no recipient with"), ("Total Energies,4", "no recipient with"), (",4", "The recipient is missing")],
+)
+def test_another_mistake_in_the_last_row_is_not_called_a_total(row: str, cause: str) -> None:
+    (problem,) = read(f"Name,Amount\nOmar,12\nInes,7\n{row}").problems
+    assert cause in problem
+
+
+def test_a_recipient_called_total_is_paid(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(NAMES, "Total", Address(b"t" * 20))
+    reading = read("Name,Amount\nOmar,12\nInes,7\nTotal,19")
+    assert (describe(reading.payments[-1]), reading.problems) == ("Total 19", ())
+    assert "The amount must be" in read("Omar,12\nTotal,0.0000000001").problems[0]
