@@ -12,7 +12,7 @@ from textual.dom import DOMNode
 from textual.geometry import Offset
 from textual.screen import Screen
 
-from app.base.commands import get_command, iter_commands
+from app.base.commands import PANEL_KEYS, get_command, iter_commands
 from app.base.entities import Entity
 from app.base.models import Explanation
 from app.terminal.main_screen import MainScreen
@@ -137,14 +137,14 @@ class NavigableProgram(WalletProgram):
     def _open_menu(
         self, build: "Callable[[WalletProgram], MenuEntry]", pointer: Offset | None = None, group: str = ""
     ) -> None:
-        from app.terminal.palette import list_offers
+        from app.terminal.palette import list_offers, read_fault
         from app.terminal.shell.menu import MenuScreen
 
         if isinstance(self.screen, MenuScreen):
             self.screen.dismiss()
         elif self.session is not None and (menu := build(self)).group:
-            offers = list if self.screen.is_modal else partial(list_offers, self)
-            self.push_screen(MenuScreen(menu, pointer, group, offers), self._run_entry)
+            searches = () if self.screen.is_modal else (partial(list_offers, self), partial(read_fault, self))
+            self.push_screen(MenuScreen(menu, pointer, group, *searches), self._run_entry)
 
     def choose_entry(self, title: str) -> None:
         """Do what an entry of the menu does."""
@@ -153,6 +153,12 @@ class NavigableProgram(WalletProgram):
 
         for entry in find_entries([build_menu(self)], title)[:1]:
             self._run_entry(partial(self.show_notice, entry.obstacle) if entry.obstacle else entry.act)
+
+    def suggests(self, command_id: str) -> bool:
+        """Don't suggest the first steps of the wallet to someone who has stored one."""
+        if command_id not in PANEL_KEYS["wallet-none"]:
+            return True
+        return self.wallets.account is None or self.wallets.throwaway is not None
 
     def find_obstacle(self, screen: Screen[Any], command_id: str, item: Entity | None) -> str:
         """Return why a command can't be done now; empty if it can."""

@@ -91,7 +91,10 @@ def name_protocol(protocol: str) -> str:
 class Race:
     """Two runs with the same commands. ``heats`` has the payments that are shown together, the latest first."""
 
-    def __init__(self, runs: Sequence[RunCourse], holders: Holders, *, may_pair: bool) -> None:
+    def __init__(
+        self, runs: Sequence[RunCourse], holders: Holders, *, may_pair: bool, selected: Hash | None = None
+    ) -> None:
+        """``selected`` is a transaction to begin with, if it is one of the user's."""
         self.runs = runs
         self.protocols = [run.ahead.world.consensus.name for run in runs]
         self.names = [name_protocol(protocol) for protocol in self.protocols]
@@ -100,7 +103,11 @@ class Race:
         own = {key: course for key, course in known.items() if not course.is_from_faucet}
         shared = {key: course for key, course in known.items() if all(key in run.payments for run in runs)}
         self._payments = own or shared
-        latest = sorted(self._payments, key=lambda key: self._payments[key].sent_us)[-MAX_PAYMENTS:]
+        chosen = {key: course for key, course in (own | shared).items() if course.id == selected}
+        self._selected = next(iter(chosen), None)
+        self._payments |= chosen
+        by_time = sorted(self._payments, key=lambda key: self._payments[key].sent_us)
+        latest = [key for key in by_time if key in chosen or key in by_time[-MAX_PAYMENTS:]]
         self.heats: list[list[PaymentKey]] = []
         while latest:
             count = 2 if may_pair and len(latest) > 1 and self._are_close(latest[-2:]) else 1
@@ -108,8 +115,10 @@ class Race:
             del latest[-count:]
 
     def find_first_heat(self) -> int:
-        """Return the heat to begin with: the latest in which a payment is undone, or else the latest."""
-        return next((number for number, keys in enumerate(self.heats) if self._has_undone(keys)), 0)
+        """Return the heat to begin with: that of the selected payment, the latest with an undone one, or the latest."""
+        selected = (number for number, keys in enumerate(self.heats) if self._selected in keys)
+        undone = (number for number, keys in enumerate(self.heats) if self._has_undone(keys))
+        return next(selected, next(undone, 0))
 
     def build_heat(self, number: int) -> Heat:
         """Return a heat by its position. Without payments, the only one has the latest blocks."""
@@ -118,7 +127,7 @@ class Race:
         subject = 0
         if keys:
             start_us, end_us = self._measure(keys)
-            key = next((key for key in reversed(keys) if self._has_undone([key])), keys[-1])
+            key = max(reversed(keys), key=lambda key: (key == self._selected, self._has_undone([key])))
             subject = keys.index(key)
             conclusion = conclude(self.runs, self.names, key, self._name_subject(key, keys))
         else:

@@ -92,14 +92,21 @@ class RunCourse(NamedTuple):
         return any(time_us > self.ahead.now_us for time_us in _list_changes(self.ahead))
 
 
-def compare_runs(*runs: Simulation) -> Generator[str | None, None, list[RunCourse]]:
-    """Return the courses of runs, all read at the same moment. Pauses often, at times with its progress."""
+def compare_runs(*runs: Simulation, selected: Hash | None = None) -> Generator[str | None, None, list[RunCourse]]:
+    """Return the courses of runs, all read at the same moment. Pauses often, at times with its progress.
+
+    They have the latest payments, and the ``selected`` one of the first run.
+    """
     courses = list[RunCourse]()
+    kept = set[PaymentKey]()
     for run in runs:
         ahead = run.copy()
         ahead.feed([])  # the rest of a recording would reach only one of the runs
-        latest = list(_iter_sent(ahead.world))[-2 * MAX_PAYMENTS :]  # the other run may have fewer
-        courses.append(RunCourse(run.now_us, ahead, dict(latest)))
+        sent = list(_iter_sent(ahead.world))
+        kept.update(key for key, payment in sent if payment.id == selected)
+        latest = dict(sent[-2 * MAX_PAYMENTS :])  # the other run may have fewer
+        payments = {key: payment for key, payment in sent if key in latest or key in kept}
+        courses.append(RunCourse(run.now_us, ahead, payments))
         yield None
     yield from _run_ahead(courses)
     for course in courses:

@@ -181,7 +181,6 @@ class Form(VerticalScroll, can_focus=False):
     Form .message.-good { color: $success; }
     Form .buttons { height: auto; align-horizontal: right; }
     Form .buttons Button { margin-left: 1; min-width: 8; }
-    Form .buttons:focus-within Button.-primary:blur { background: $panel; color: $foreground; }
     Form OptionList {
         background: $surface; text-wrap: nowrap; text-overflow: ellipsis; max-height: 100%;
         scrollbar-size-vertical: 1;
@@ -299,14 +298,22 @@ class Form(VerticalScroll, can_focus=False):
         else:
             self.show_message("")
 
+    def _find_next_stop(self, control: Input) -> Widget | None:
+        """Return where enter leads from a text field; None if it submits.
+
+        That is the next empty required field. If the main button has its own key, it is any next field, or that button.
+        """
+        fields = list(self.query(Field))
+        behind = fields[fields.index(control.parent) + 1 :] if control.parent in fields else []
+        if self.main.key != ENTER:
+            return behind[0].control if behind else self.main
+        return next((later.control for later in behind if not later.is_optional and not later.control.value), None)
+
     @on(Input.Submitted)
     def on_enter(self, event: Input.Submitted) -> None:
-        """Go to the next empty required field, or submit."""
-        fields = list(self.query(Field))
-        behind = fields[fields.index(event.input.parent) + 1 :] if event.input.parent in fields else []
-        waiting = next((later for later in behind if not later.is_optional and not later.control.value), None)
-        if waiting is not None:
-            waiting.control.focus()
+        """Move on, or submit."""
+        if (stop := self._find_next_stop(event.input)) is not None:
+            self.screen.set_focus(stop)  # at once, so that fast typing goes there
         elif self.main in self.buttons:
             self.submit()
 
@@ -427,6 +434,8 @@ class Dialog(Modal[Any]):
         keys = [(button.key, button) for button in self.form.buttons if button.key != ENTER and not button.disabled]
         if takes_letters(focused):
             keys = [(key, button) for key, button in keys if len(key) > 1]
+        if isinstance(focused, Input) and self.form.main.key != ENTER:
+            return [("enter", "Next"), *((key, button.title) for key, button in keys if key)]
         if isinstance(focused, FormButton | Input) and pressed in self.form.buttons:
             keys = [("enter", pressed), *(pair for pair in keys if pair[1] is not pressed)]
         return [(key, button.title) for key, button in keys if key]
@@ -458,8 +467,6 @@ class Dialog(Modal[Any]):
 
     def on_descendant_focus(self) -> None:
         """Show what enter does now."""
-        for button in self.form.buttons:
-            button.refresh()
         self.app.show_hints()
 
     def _note_shown(self) -> None:

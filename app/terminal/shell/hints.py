@@ -32,6 +32,7 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
         return _build_dialog_hints(screen, bindings)
     commands = resolve_commands(screen, _CANDIDATES, bindings)
     keyed = {command.id: command for command in commands if command.key and not command.obstacle}
+    keyed = {command_id: command for command_id, command in keyed.items() if app.suggests(command_id)}
     own = _list_widget_keys(screen, bindings)
     own += map(_build_hint, _list_panel_commands(screen, keyed))
     own.sort(key=lambda hint: hint.title in COMMON)

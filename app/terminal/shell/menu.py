@@ -126,15 +126,17 @@ class MenuScreen(Modal[Act]):
         pointer: Offset | None = None,
         group: str = "",
         list_offers: Callable[[], list[MenuEntry]] = list,
+        read_typed: Callable[[str], MenuEntry | None] = lambda _: None,
     ) -> None:
         """``pointer`` is the cell of the click that opened it. ``group`` is the title of the group to begin in.
 
-        ``list_offers`` returns more for the search to find.
+        ``list_offers`` returns more for the search to find. ``read_typed`` returns the entry that a text spells out.
         """
         super().__init__()
         self._menu = menu
         self._has_groups = any(entry.group for entry in menu.group)
         self._list_offers = cache(list_offers)
+        self._read_typed = read_typed
         self._pointer = pointer
         self._trail = [next((entry for entry in iter_entries(menu) if entry.group and entry.title == group), menu)]
         """The open groups, the innermost last."""
@@ -196,7 +198,14 @@ class MenuScreen(Modal[Act]):
         offers = self._list_offers() if len(text) >= WORD_LETTERS else []
         groups = (entry for entry in iter_entries(self._menu) if entry.group)
         named = [group for group in groups if group.title.casefold() == text.casefold()]
-        return [*named, *find_entries([self._menu, *offers], text)]
+        found = [*named, *find_entries([self._menu, *offers], text)]
+        typed = self._read_typed(text)
+        if typed is None:
+            return found
+        others = [entry for entry in found if entry.title != typed.title]
+        if len(text.split()) > 1:
+            return [typed, *others]
+        return [*found, typed] if others == found else found  # one word, such as "stop", more likely seeks a command
 
     @on(events.Resize)
     def _fit(self) -> None:

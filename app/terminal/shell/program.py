@@ -291,6 +291,10 @@ class Program(BaseApp):
         paid = {payee.address for payee in self.world.tables.payees}
         return paid and paid.intersection(self.own_addresses)  # without any, the wallet needn't be loaded
 
+    def suggests(self, command_id: str) -> bool:
+        """Return whether the key line may name a command. The others still work, and the menu has them."""
+        return True
+
     def offers(self, command_id: str | None) -> bool:
         """Return whether to show a command. Fingers need no letters; not all protocols let a node propose a block."""
         if command_id == "go.jump":

@@ -50,6 +50,8 @@ class NewRunScreen(Dialog):
         if not isinstance(running, Scenario) or running.name not in list_offered_scenarios():
             running = read_shipped_scenario(DEFAULT)
         self._scenario = _replace_protocol(read_shipped_scenario(DEFAULT_SCENARIO), protocol) if protocol else running
+        self._entered: dict[str, str] = {}
+        """What the user has typed or chosen for this scenario, by key. It outlasts a change of protocol."""
         super().__init__(self._build_form(str(simulation.seed)))
 
     def _build_form(self, seed: str) -> Form:
@@ -66,7 +68,7 @@ class NewRunScreen(Dialog):
         ]
         for is_own, parameters in groupby(list_parameters(scenario), lambda found: found.key.startswith("consensus.")):
             rows.append(Heading(presentation.title if is_own else "Network"))
-            rows += [_build_field(scenario, parameter) for parameter in parameters]
+            rows += [_build_field(scenario, parameter, self._entered) for parameter in parameters]
         lead = find_description(scenario) or scenario.title
         return ParameterForm("New run", lead, rows, button="Begin", act=self._begin_run, key="ctrl+s", width=WIDTH)
 
@@ -79,6 +81,7 @@ class NewRunScreen(Dialog):
         protocol = values["protocol"]
         shipped = read_shipped_scenario(name)
         if name != self._scenario.name:  # another protocol than the last scenario's was chosen by hand, and stays
+            self._entered.clear()
             if protocol == get_consensus_parameters(read_shipped_scenario(self._scenario.name)).protocol:
                 protocol = get_consensus_parameters(shipped).protocol
         elif protocol == get_consensus_parameters(self._scenario).protocol:
@@ -93,6 +96,17 @@ class NewRunScreen(Dialog):
         with suppress(ChainroomError):  # an invalid value is not kept
             self._scenario = build_scenario(self._scenario, {key: values[key] for key in common})
         await self.show(self._build_form(values["seed"]), instead=True, focus=str(event.select.id))
+
+    @on(Input.Changed)
+    @on(Select.Changed)
+    def on_entered(self, event: Input.Changed | Select.Changed) -> None:
+        """Remember a parameter that the user has changed. A new field also reports its first value."""
+        field = event.control.parent
+        if field not in self.form.fields:
+            return
+        for parameter in list_parameters(self._scenario):
+            if parameter.key == field.name and (parameter.key in self._entered or event.value != _show(parameter)):
+                self._entered[parameter.key] = str(event.value)
 
     def on_descendant_focus(self) -> None:
         """Show the field's help."""
@@ -154,11 +168,14 @@ def _show(parameter: RunParameter) -> str:
     return parameter.value.removesuffix(units.get(unit, "")) + unit
 
 
-def _build_field(scenario: Scenario, parameter: RunParameter) -> ParameterField:
+def _build_field(scenario: Scenario, parameter: RunParameter, entered: dict[str, str]) -> ParameterField:
+    value = entered.get(parameter.key)
+    if value is None or (parameter.choices and value not in parameter.choices):
+        value = _show(parameter)
     return ParameterField(
         parameter.key,
         parameter.label,
-        _show(parameter),
+        value,
         parameter.help or parameter.allowed,
         choices=[(choice, choice) for choice in parameter.choices],
         check=partial(_check, scenario, parameter.key),

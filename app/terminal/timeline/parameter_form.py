@@ -48,10 +48,12 @@ class Heading(Widget):
 class ParameterForm(Form):
     """Parameter fields under their headings. The foot says how many more there are below."""
 
+    SCOPED_CSS = False  # a rule begins with the application's class
     DEFAULT_CSS = """
     ParameterForm { margin-bottom: 1; }
     ParameterForm > .lead { margin: 0; min-height: 3; }
     ParameterForm ParameterField { height: 1; margin-bottom: 0; }
+    .-touched ParameterForm ParameterField { height: 2; }
     ParameterForm ParameterField > .entry { max-width: 48; }
     ParameterForm .mark { width: 10; height: 1; padding-left: 1; }
     ParameterForm _Foot { border-top: solid $line; border-title-align: right; border-title-color: $muted; }
@@ -117,6 +119,6 @@ class ParameterForm(Form):
         self._count_hidden()
 
     def _count_hidden(self) -> None:
-        rows_below = self.max_scroll_y - round(self.scroll_y)
-        count = sum(isinstance(row, ParameterField) for row in self.fields[::-1][:rows_below])
+        first_hidden_y = self.fields[-1].virtual_region.bottom - (self.max_scroll_y - round(self.scroll_y))
+        count = sum(field.virtual_region.y >= first_hidden_y for field in self._parameters)
         self.foot.border_title = f" ↓ {count} more " if count else ""

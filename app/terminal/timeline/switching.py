@@ -19,7 +19,7 @@ from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.run.session import Session
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TALL_ROWS, Dialog, Form
-from app.terminal.shell.keys_in_force import describe_way
+from app.terminal.shell.keys_in_force import describe_way, find_target
 from app.terminal.timeline.follow import follow_transaction
 from app.terminal.timeline.protocol_comparison import RaceDialog, RaceForm
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -29,6 +29,7 @@ from app.timeline.race import Race
 from chain.errors import ChainroomError, describe_error
 from chain.ledger.transaction import SignedTransaction
 from chain.scenario import Scenario
+from chain.units import Hash
 
 T = TypeVar("T")
 TITLE: Final = "Replay under another consensus"
@@ -97,13 +98,15 @@ async def replay_under(app: WalletProgram, protocol: str, *, is_tour: bool = Fal
     """Replay the run under a protocol, continue there, and compare the two. The user can cancel."""
     _check_own(app)
     session = app.run_shown
+    entity = None if is_tour else find_target(app.screen, "thing.follow")
+    selected = None if entity is None else Hash(entity.key)
     was_playing = session.is_playing
     session.is_playing = False
     try:
         try:
-            switch, courses = await _replay(app, protocol, can_sign=True)
+            switch, courses = await _replay(app, protocol, selected, can_sign=True)
         except WalletLocked:
-            switch, courses = await _replay(app, protocol, can_sign=await unlock(app, WHY_UNLOCK))
+            switch, courses = await _replay(app, protocol, selected, can_sign=await unlock(app, WHY_UNLOCK))
     except _Cancelled:
         return
     except ChainroomError as error:
@@ -122,12 +125,14 @@ async def replay_under(app: WalletProgram, protocol: str, *, is_tour: bool = Fal
     app.futures.append(other)
     await app.switch_future(other)
     try:
-        await _show_comparison(app, session, courses, switch.notes, is_tour=is_tour)
+        await _show_comparison(app, session, courses, switch.notes, selected=selected, is_tour=is_tour)
     finally:
         app.run_shown.is_playing = was_playing
 
 
-async def _replay(app: WalletProgram, protocol: str, *, can_sign: bool) -> tuple[ProtocolSwitch, list[RunCourse]]:
+async def _replay(
+    app: WalletProgram, protocol: str, selected: Hash | None, *, can_sign: bool
+) -> tuple[ProtocolSwitch, list[RunCourse]]:
     """Raises WalletLocked if a payment must be signed again, and _Cancelled."""
     app.run_shown.settle()
     original = app.run_shown.simulation.copy()  # a recording goes on being computed meanwhile
@@ -137,7 +142,7 @@ async def _replay(app: WalletProgram, protocol: str, *, can_sign: bool) -> tuple
     def work() -> Generator[str | None, None, list[RunCourse]]:
         for _ in switch.iter_steps():
             yield f"Replaying under {find_presentation(protocol).title} … {switch.percent} %"
-        return (yield from compare_runs(original, switch.simulation))
+        return (yield from compare_runs(original, switch.simulation, selected=selected))
 
     return switch, await _show_progress(app, work())
 
@@ -189,10 +194,16 @@ async def compare_protocols(app: WalletProgram, other: Session) -> None:
 
 
 async def _show_comparison(
-    app: WalletProgram, other: Session, courses: Sequence[RunCourse], notes: Sequence[str], *, is_tour: bool = False
+    app: WalletProgram,
+    other: Session,
+    courses: Sequence[RunCourse],
+    notes: Sequence[str],
+    *,
+    selected: Hash | None = None,
+    is_tour: bool = False,
 ) -> None:
     """Show both runs, and let the user choose one. ``notes`` is what the replay couldn't carry over."""
-    race = Race(courses, get_holders(app, app.world), may_pair=app.size.height >= TALL_ROWS)
+    race = Race(courses, get_holders(app, app.world), may_pair=app.size.height >= TALL_ROWS, selected=selected)
     form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size.width, is_tour=is_tour)
     choice = await app.push_screen_wait(RaceDialog(form))
     if choice == "back" or (is_tour and choice is None):

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from textual.content import Content
+from textual.widget import Widget
 from textual.widgets import Button
 
 from app.terminal.widgets.canvas import Canvas
@@ -25,7 +26,10 @@ def write_label(title: str, key: str = "", *, is_ascii: bool = False) -> str:
 
 
 class KeyButton(Button):
-    """A flat button of one row. It only shows its key; whoever owns the button binds it."""
+    """A flat button of one row. It only shows its key; whoever owns the button binds it.
+
+    Only one button looks chosen: the one with the focus, or else the main one, which has a ``variant``.
+    """
 
     COMPONENT_CLASSES = {"key-button--key"}
     SCOPED_CSS = False  # a rule begins with the application's class
@@ -34,10 +38,12 @@ class KeyButton(Button):
     KeyButton > .key-button--key { color: $accent; text-style: bold; }
     KeyButton:hover { background-tint: $foreground 12%; }
     KeyButton.-active { tint: $background 30%; }
+    KeyButton.-warning { color: $text-warning; }
+    KeyButton.-error { color: $text-error; }
     KeyButton:focus { text-style: bold; }
-    KeyButton:focus, KeyButton.-primary { background: $primary; color: auto; }
-    KeyButton.-warning { background: $warning; color: auto; }
-    KeyButton.-error { background: $error; color: auto; }
+    KeyButton:focus, KeyButton.-primary.-unrivalled:enabled { background: $primary; color: auto; }
+    KeyButton.-warning.-unrivalled:enabled { background: $warning; color: auto; }
+    KeyButton.-error.-unrivalled:enabled { background: $error; color: auto; }
     KeyButton:disabled { background: $panel; color: $muted; text-opacity: 100%; }
     .-touched KeyButton.-tall-for-touch { height: 3; }
     """
@@ -46,6 +52,7 @@ class KeyButton(Button):
         """``title`` is plain text. ``options`` are those of Textual's button, such as ``variant`` and ``action``."""
         super().__init__(Content(write_label(title, key)), **options)
         self.set_class(is_tall_for_touch, "-tall-for-touch")
+        self.add_class("-unrivalled")
         self.title = title
         self.key = key
         self._is_key_shown = True
@@ -54,8 +61,15 @@ class KeyButton(Button):
         """Take on neither of Textual's looks."""
 
     def on_mount(self) -> None:
-        """Write the key with the application's glyphs."""
+        """Write the key with the application's glyphs, and follow the focus."""
         self.relabel(is_key_shown=self._is_key_shown)
+        self.watch(self.screen, "focused", self._follow_focus)
+
+    def _follow_focus(self, focused: Widget | None) -> None:
+        is_unrivalled = focused is self or not isinstance(focused, Button)
+        if is_unrivalled != self.has_class("-unrivalled"):
+            self.set_class(is_unrivalled, "-unrivalled")
+            self.refresh()
 
     def relabel(self, title: str | None = None, key: str | None = None, *, is_key_shown: bool = True) -> None:
         """Change the title or the key. Where room is short, the key can be left to the key line."""
@@ -79,8 +93,8 @@ class KeyButton(Button):
         """Draw the key in its colour. On a filled or disabled button, that wouldn't be legible, so it is only bold."""
         label = Content.from_text(self.label)
         key_length = len(label.plain.removesuffix(self.title).rstrip()) if self.key else 0
-        if self.key == ENTER and self.screen.focused in self.siblings and isinstance(self.screen.focused, Button):
-            return Content(self.title.center(label.cell_length))  # enter presses that one; nothing may move
+        if self.key == ENTER and not self.has_class("-unrivalled"):
+            return Content(self.title.center(label.cell_length))  # enter presses another; nothing may move
         if self.has_focus:
             label = label.stylize("underline")  # in CSS, it would also cross the empty rows of a tall button
         is_filled = self.styles.auto_color

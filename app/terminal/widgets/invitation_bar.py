@@ -13,13 +13,16 @@ from app.terminal.widgets.prose import PROSE_CELLS
 class InvitationBar(Horizontal):
     """Takes no focus, so that the page keeps its keys. The application hands enter and escape to the tour."""
 
+    SCOPED_CSS = False  # a rule begins with the application's class
     DEFAULT_CSS = """
     InvitationBar { height: auto; padding: 0 1; background: $surface; border-left: thick $primary; }
     InvitationBar > Static { width: 1fr; height: auto; margin-right: 2; color: $foreground; }
     InvitationBar > Vertical { width: auto; height: auto; }
     InvitationBar Button { min-width: 18; }
     InvitationBar Vertical Static { width: auto; padding: 0 2; link-color: $muted; link-style: none; }
-    """
+    .-touched InvitationBar > Vertical { height: 5; align-vertical: bottom; }
+    .-touched InvitationBar Button { margin-bottom: 1; }
+    """  # for fingers, the way out keeps its distance, and doesn't take the button's place while that is hidden
 
     def __init__(self, invitation: Invitation) -> None:
         super().__init__()
@@ -31,7 +34,7 @@ class InvitationBar(Horizontal):
         text.styles.max_width = PROSE_CELLS
         yield text
         with Vertical():
-            button = KeyButton(key=ENTER, variant="primary", action="app.tour('take')")
+            button = KeyButton(key=ENTER, is_tall_for_touch=True, variant="primary", action="app.tour('take')")
             button.can_focus = False
             yield button
             yield Static(build_way_back("esc leave tour", "app.tour('leave')"))

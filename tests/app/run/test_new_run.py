@@ -1,10 +1,11 @@
 """The form for a new run: fields are checked as the user types, each protocol has its own, and Begin opens the run."""
 
 import re
+from itertools import pairwise
 from typing import Any
 
 import pytest
-from textual.widgets import Select
+from textual.widgets import Input, Select
 
 from app.run.new_run import build_scenario, list_parameters, read_helps, read_seed, set_protocol
 from app.run.saves.starting import read_shipped_scenario
@@ -201,3 +202,69 @@ async def test_cancelling_changes_nothing_and_the_run_list_offers_the_dialog_too
         assert app.run_shown is before
         await pilot.press("o", "enter")
         assert isinstance(app.screen, NewRunScreen)
+
+
+async def test_enter_leads_through_the_text_fields_to_the_button(start_still: Any) -> None:
+    async with start_still((80, 24), 5) as (app, pilot):
+        before = app.run_shown
+        await pilot.press("N")
+        form = app.screen.form
+        stops = [*(field.control for field in form.query(Field)), form.main]
+        for control, following in pairwise(stops):
+            if isinstance(control, Input):
+                control.focus()
+                await app.wait_until(lambda: "enter next  ctrl+s begin" in app.get_text())
+                await pilot.press("enter")
+                assert app.focused is following
+        assert app.run_shown is before
+        await pilot.press("enter")
+        await app.wait_until(lambda: app.run_shown is not before)
+
+
+async def choose(app: Any, pilot: Any, field: str, name: str) -> dict[str, str]:
+    """Choose from a list, and return the values of the form that follows."""
+    form = app.screen.form
+    get_control(app, field).focus()
+    await pilot.press(*name, "enter")
+    await app.wait_until(lambda: not form.is_attached)
+    return app.screen.form.read()
+
+
+async def test_typed_values_outlast_a_change_of_protocol_and_others_follow_it(start_still: Any) -> None:
+    async with start_still((120, 36), 5) as (app, pilot):
+        await pilot.press("N")
+        untouched = await choose(app, pilot, "protocol", "tendermint")
+        await choose(app, pilot, "protocol", "proof-of-work")
+        for key, text in (("consensus.interval", "2s"), ("nodes.hash_rate_per_s", "5G")):
+            get_control(app, key).focus()
+            await pilot.press(*text)
+        assert await choose(app, pilot, "protocol", "tendermint") == untouched | {"consensus.interval": "2s"}
+        assert (await choose(app, pilot, "protocol", "proof-of-work"))["nodes.hash_rate_per_s"] == "5G"
+        await choose(app, pilot, "protocol", "tendermint")
+        await pilot.press("ctrl+s")
+        await app.wait_until(lambda: app.world.consensus.name == "tendermint")
+        assert get_consensus_parameters(app.run_shown.simulation.scenario).interval == 2_000_000
+
+
+async def test_a_mistyped_value_stays_marked_until_another_scenario_is_chosen(start_still: Any) -> None:
+    async with start_still((120, 36), 5) as (app, pilot):
+        await pilot.press("N")
+        get_control(app, "consensus.interval").focus()
+        await pilot.press(*"soon")
+        assert (await choose(app, pilot, "protocol", "raft"))["consensus.interval"] == "soon"
+        await app.wait_until(lambda: "✖ invalid" in app.get_text())
+        assert (await choose(app, pilot, "scenario", "bitcoin-2019"))["consensus.interval"] == "10m"
+
+
+@pytest.mark.parametrize("size", [(80, 24), (108, 30)])
+async def test_for_touch_the_fields_are_apart_and_the_hidden_ones_counted(
+    start_still: Any, size: tuple[int, int]
+) -> None:
+    async with start_still(size, 5) as (app, _):
+        app.add_class("-touched")
+        await app.push_screen(NewRunScreen("tendermint"))
+        await app.wait_until(lambda: " more ─" in app.get_text())
+        fields = list(app.screen.query(Field))
+        assert all(below.control.region.y > above.control.region.bottom for above, below in pairwise(fields))
+        hidden = [field for field in fields if f"│  {field.label}  " not in app.get_text()]
+        assert f"↓ {len(hidden)} more" in app.get_text()

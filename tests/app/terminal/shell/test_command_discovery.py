@@ -1,8 +1,10 @@
 """Finding a screen's commands: the key hints, the letters of jump mode, the palette."""
 
 import re
+from pathlib import Path
 from typing import Any
 
+import pytest
 from textual.widgets import Button
 
 from app.run.attacks import NETWORK_ATTACKS
@@ -10,10 +12,12 @@ from app.terminal.menu import build_palette
 from app.terminal.palette import list_offers
 from app.terminal.shell.menu import find_entries
 from app.terminal.views.explorer.chain import ChainView
+from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.key_hints import KeyHints
 from chain.simulation.reorgs import find_forks
 from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.wallet_player import play_with_coins
 
 
 def read_keys(app: Any) -> str:
@@ -120,3 +124,14 @@ async def test_escape_leaves_the_tip_field_so_that_digits_switch_screens(start_s
         await pilot.pause()
         await pilot.press("escape", "1")
         assert "g layout" in read_keys(app)
+
+
+@pytest.mark.parametrize("size", [(100, 30), (200, 50)])
+async def test_the_key_line_offers_no_wallet_to_someone_who_has_one(tmp_path: Path, size: tuple[int, int]) -> None:
+    async with play_with_coins(tmp_path, size) as player:
+        for widget in (*player.app.screen.focus_chain, None):
+            player.app.screen.set_focus(widget)
+            await player.pause()
+            assert "make a wallet" not in player.text, widget
+        await player.press("w")
+        await player.expect(CreateWallet)

@@ -4,10 +4,11 @@ import re
 from pathlib import Path
 
 import pytest
+from textual.color import Color
 from textual.geometry import Region
 from textual.widgets import Input
 
-from app.terminal.shell.forms import Dialog, Form, FormButton
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton
 from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.description import Description
 from app.terminal.widgets.modal import MARGIN_COLUMNS, MARGIN_ROWS
@@ -169,3 +170,41 @@ async def test_a_playground_shows_no_result_for_a_text_that_is_too_long(tmp_path
         await player.press("backspace")
         await player.see("differ in")
         assert "the limit" not in player.text
+
+
+def list_filled(player: Player) -> list[KeyButton]:
+    """The buttons that are drawn in another colour than a plain one."""
+    plain = Color.parse(player.app.get_css_variables()["panel"])
+    return [button for button in player.app.screen.query(KeyButton) if button.styles.background != plain]
+
+
+@pytest.mark.parametrize("variant", ["primary", "warning", "error"])
+@pytest.mark.parametrize("theme", ["chainroom-dark", "chainroom-light", "projector"])
+async def test_only_the_button_that_enter_presses_is_filled(tmp_path: Path, theme: str, variant: str) -> None:
+    async with play(tmp_path, (80, 24), ("network",)) as player:
+        player.app.theme = theme
+        among_fields = FormButton("Inside", lambda _: None)
+        beside = FormButton("Beside", lambda _: None)
+        form = Form("Choose", "", [Field("name", "name"), among_fields], "Main", others=[beside], variant=variant)
+        await player.app.push_screen(Dialog(form))
+        for chosen in (form.main, among_fields, beside, form.main, form.main):
+            await player.pause()
+            assert list_filled(player) == [chosen]
+            assert ("[↵] Main" in player.text) == (chosen is form.main)
+            await player.press("tab")
+
+
+async def test_a_tap_just_below_the_tours_button_does_not_end_the_tour(tmp_path: Path) -> None:
+    async with play(tmp_path, (108, 40), ("network",)) as player:
+        player.app.add_class("-touched")
+        await player.press("escape")
+        before = player.session
+        await player.app.run_action("tour('restart')")
+        await player.until(lambda: player.session is not before and player.app.find_work() is None)
+        await player.see("esc leave tour")
+        button = player.app.screen.query_one("InvitationBar KeyButton").region
+        assert button.height == 3
+        await player.pilot.click(offset=(button.x + 6, button.bottom))
+        assert player.app.settings["tour"] == "on"
+        await player.click("esc leave tour")
+        await player.see("You have left the tour.")
