@@ -168,12 +168,12 @@ def name_node(world: World, node: int, cells: int = NAME_CELLS) -> str:
     return (owner and clean(owner.name, cells)) or f"n{node:02d}"
 
 
-def name_nodes(world: World, nodes: Iterable[int]) -> str:
+def name_nodes(world: World, nodes: Iterable[int], cells: int = NAME_CELLS) -> str:
     """Return nodes in ascending order as ``n00–n03, n05``."""
     parts = []
     for _, pairs in groupby(enumerate(nodes), key=lambda pair: pair[1] - pair[0]):
         run = [node for _, node in pairs]
-        names = [name_node(world, node) for node in run]
+        names = [name_node(world, node, cells) for node in run]
         is_range = len(run) > 2 and not any(node in world.tables.owners for node in run)
         parts += [f"{names[0]}–{names[-1]}"] if is_range else names
     return ", ".join(parts) or "nobody"

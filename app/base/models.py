@@ -16,6 +16,15 @@ Tone = Literal[
 """Meaning of a text, shown as a colour. The text itself must express it too."""
 Line = tuple[tuple[str, Tone], ...]
 """A line of a drawing: pieces of text, each with its tone."""
+CellKind = Literal["text", "sentence", "quantity", "cost", "integer"]
+"""What a table's cell holds, which decides how it is shortened.
+
+- ``text``: a name, memo, label or hash. It keeps its first characters, even digits.
+- ``sentence``: the program's words. A number in them is shown whole, or not at all.
+- ``quantity``: an amount, measurement, time or count. It is rounded down.
+- ``cost``: an amount that is rounded up.
+- ``integer``: an exact number, such as a stored value. If it is rounded, it is marked: ``≈1e24``.
+"""
 BlockState = Literal["canonical", "stale", "final", "pending"]
 Transport = Literal["playing", "paused", "past", "away", "computing", "saving"]
 R = TypeVar("R")
@@ -186,8 +195,7 @@ class Column(NamedTuple):
     justify: Literal["left", "right", "center"] = "left"
     is_flexible: bool = False
     """Whether it shares the remaining width."""
-    is_cost: bool = False
-    """Whether a number that doesn't fit is rounded up, rather than down."""
+    kind: CellKind = "text"
     is_spare: bool = False
     """Whether it gives way when a column to its right would otherwise be dropped."""
 
@@ -197,6 +205,8 @@ class Cell(NamedTuple):
 
     text: str
     tone: Tone = "text"
+    kind: CellKind | None = None
+    """What it holds, if that differs from its column."""
 
 
 class Series(NamedTuple):
@@ -343,6 +353,8 @@ class NamedValue(NamedTuple):
     """The entity that enter opens."""
     why: "Explanation | None" = None
     """What ``?`` says."""
+    whole: str = ""
+    """What ``y`` copies if ``value`` is shortened. ``app/run/address_fields.py`` sets it for addresses."""
 
 
 class Explanation(NamedTuple):

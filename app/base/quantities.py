@@ -31,6 +31,8 @@ AMOUNT: Final = re.compile(rf"(?<![\w….#])[+−]?\d+(?: \d{{3}})*(?:\.\d+)?(?:
 _DECIMAL: Final = re.compile(
     r"(?P<sign>[^\w#]{0,3})(?P<number>(?:0|[1-9]\d{0,8}(?: \d{3})*)(?:\.\d+)?(?:e-\d+)?)(?P<unit>(?: ?%| \D\S*)?)"
 )
+_INTEGER: Final = re.compile(r"(?P<sign>[+−-]?)(?P<number>\d+(?: \d{3})*(?:\.\d+)?(?:e\d{1,2})?)(?P<unit> ether| wei|)")
+"""An exact number as contracts' values are written: ``1 600``, ``1.6e18``, ``1.6 ether``."""
 _TIME: Final = re.compile(r"(.*\d:\d\d)\.\d+|(\W?\d+ (?:min|h|d)) \d+ (?:s|min|h)")
 """A time or a span. The group is what remains without its smallest part."""
 _PREFIXES: Final = {3: "k", 6: "M", 9: "G", 12: "T"}
@@ -50,6 +52,17 @@ def round_to_fit(text: str, width: int, *, is_cost: bool = False) -> str | None:
     sign, number, unit = found.groups()
     rounding = ROUND_CEILING if is_cost or "−" in sign or "-" in sign else ROUND_FLOOR
     forms = (sign + form + unit for form in _iter_forms(Decimal(number.replace(" ", "")), rounding))
+    return next((form for form in forms if len(form) <= width), None)
+
+
+def round_integer(text: str, width: int) -> str | None:
+    """Return an exact number with as many digits as fit, after ``≈`` if any are lost; None if no form fits."""
+    if (found := _INTEGER.fullmatch(text)) is None:
+        return None
+    sign, number, unit = found.groups()
+    value = Decimal(number.replace(" ", ""))
+    bounds = zip(_iter_forms(value, ROUND_FLOOR), _iter_forms(value, ROUND_CEILING), strict=True)
+    forms = (("" if below == above else "≈") + sign + below + unit for below, above in bounds)
     return next((form for form in forms if len(form) <= width), None)
 
 

@@ -72,7 +72,7 @@ def truncate(text: str, width: int) -> str:
     """Truncate a name or other data to ``width`` cells with an ellipsis, wherever that falls."""
     if cell_len(text) <= width:
         return text
-    return set_cell_size(text, width - 1).rstrip() + "…" if width > 0 else ""
+    return set_cell_size(text, width - 1).rstrip().removesuffix("…") + "…" if width > 0 else ""
 
 
 def cut(text: str, width: int) -> str:

@@ -169,6 +169,14 @@ class Holders:
         self._is_ethereum = has_ethereum_addresses(self.ledger)
         self.counts_ether = False
         """Whether a contract's large, round numbers are written in ether."""
+        self.is_in_full = False
+        """Whether texts are for copying, so that nothing in them is shortened or replaced by a name."""
+
+    def in_full(self) -> "Holders":
+        """Return the same holders for a text that is copied: they describe every address by writing it in full."""
+        full = copy(self)
+        full.is_in_full = True
+        return full
 
     def adapt(self, *, is_ethereum: bool, counts_ether: bool) -> "Holders":
         """Return the same holders in the notation of a contract. A run with Ethereum's addresses keeps them."""
@@ -195,12 +203,16 @@ class Holders:
         return self._find_name(address) or self.shorten(address)
 
     def _find_name(self, address: Address) -> str:
+        if self.is_in_full:
+            return ""
         if holder := self.get(address):
             return holder.name
         return ZERO_NAME if address == ZERO_ADDRESS else ""
 
     def describe_contract(self, action: Call | Create) -> str:
         """Return the name of the called or created contract, by its holder or its code. Only for use after a verb."""
+        if self.is_in_full:
+            return self.write(action.contract) if isinstance(action, Call) else self._name_code(action) or "a contract"
         if not isinstance(action, Call):
             return clean(self._name_code(action), 40) or "a contract"
         holder = self.get(action.contract)
@@ -221,6 +233,8 @@ class Holders:
 
     def shorten(self, address: Address) -> str:
         """Return a shortened address, in a form that no other address of the run or of the user has."""
+        if self.is_in_full:
+            return self.write(address)
         shorten = _shorten_ethereum_address if self._is_ethereum else shorten_address
         short = shorten(address)
         beginning = address[:2]

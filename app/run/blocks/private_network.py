@@ -30,6 +30,7 @@ def build_commitment_fields(world: World, signed: SignedTransaction, at_us: Time
             "members",
             describe_commitment(world, action.commitment, at_us),
             note=f"press {name_key('go.access')} to read",
+            whole=action.commitment.hex(),
         )
     ]
 

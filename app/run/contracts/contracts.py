@@ -16,6 +16,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_clock, format_coins, format_count
 from app.base.models import Cell, Column, NamedValue, Table
 from app.base.text import clean, wrap
+from app.run.address_fields import build_address_field
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
@@ -105,8 +106,9 @@ def read_notice(source: str) -> str:
 
 def build_notice(source: str) -> tuple[NamedValue, ...]:
     """Return a source's documentation for users, a line per field."""
-    lines = wrap(read_notice(source), NOTICE_CELLS)
-    return tuple(NamedValue(f"notice-{row}", "" if row else "what it does", line) for row, line in enumerate(lines))
+    notice = read_notice(source)
+    lines = enumerate(wrap(notice, NOTICE_CELLS))
+    return tuple(NamedValue(f"notice-{row}", "" if row else "what it does", line, whole=notice) for row, line in lines)
 
 
 def describe_source(source: str) -> str:
@@ -298,8 +300,8 @@ def get_interactions(world: World, address: Address, at_us: TimeUs) -> tuple[Int
 
 DEPLOYED_COLUMNS: Final = (
     Column("contract", 16, is_flexible=True),
-    Column("calls", 6, "right"),
-    Column("balance", 12, "right"),
+    Column("calls", 6, "right", kind="quantity"),
+    Column("balance", 12, "right", kind="quantity"),
 )
 
 
@@ -326,10 +328,10 @@ def build_call_table(contract: Deployed, holders: Holders) -> Table[Interaction]
 
     columns = (
         Column("", 1),
-        Column("time", 12),
+        Column("time", 12, kind="quantity"),
         Column("who", 14),
-        Column("call", 22, is_flexible=True),
-        Column("gas", 9, "right"),
+        Column("call", 22, is_flexible=True, kind="sentence"),
+        Column("gas", 9, "right", kind="quantity"),
     )
     title = f"Calls {format_count(len(contract.interactions))}"
     empty = "No calls yet"
@@ -366,6 +368,8 @@ def describe_call(interaction: Interaction, contract: Deployed, holders: Holders
 def describe_data(data: bytes, abi: Abi, holders: Holders) -> str:
     """Decode call data to a function name and arguments."""
     function = abi.find_function(data)
+    if function is None and data and holders.is_in_full:
+        return f"0x{data.hex()}"
     if function is None:
         return f"0x{data[:4].hex()}…" if data else "coins only"
     try:
@@ -387,7 +391,11 @@ def build_event_table(contract: Deployed, holders: Holders) -> Table[tuple[Inter
         when = format_clock(event_log[0].block.block.header.time_us)
         return Cell(when, "muted"), Cell(clean(name, 30), "accent"), Cell(clean(values, 160))
 
-    columns = Column("time", 12), Column("event", 14), Column("values", 24, is_flexible=True)
+    columns = (
+        Column("time", 12, kind="quantity"),
+        Column("event", 14),
+        Column("values", 24, is_flexible=True, kind="sentence"),
+    )
     title = f"Events {format_count(len(events))}"
     empty = "No events yet"
     return Table(
@@ -421,15 +429,15 @@ def build_contract_fields(contract: Deployed, state: State, holders: Holders) ->
     artifact = contract.artifact
     made = contract.interactions[0] if contract.interactions else None
     words = sum(1 for _ in state.iterate_storage(contract.address))
-    fields = [NamedValue("address", "address", holders.describe_long(contract.address), "accent")]
+    fields = [build_address_field("address", "address", contract.address, holders, "accent")]
     if made is not None and made.receipt.created == contract.address:
         when = format_clock(made.block.published_us)
-        fields.append(NamedValue("creator", "deployed by", holders.describe_long(made.signed.sender)))
+        fields.append(build_address_field("creator", "deployed by", made.signed.sender, holders))
         fields.append(NamedValue("block", "in block", f"#{made.block.height}", note=when))
     return (
         *fields,
-        NamedValue("source", "source", clean(artifact.name if artifact else "unknown", 40)),
-        NamedValue("compiler", "compiler", clean(artifact.compiler, 40) if artifact else "–", "muted"),
+        NamedValue("source", "source", artifact.name if artifact else "unknown"),
+        NamedValue("compiler", "compiler", artifact.compiler if artifact else "–", "muted"),
         NamedValue("balance", "balance", format_coins(state.get_account(contract.address).balance, holders.ledger)),
         NamedValue("code", "code", f"{format_count(len(contract.code))} bytes", note="can never be changed"),
         NamedValue("words", "storage", f"{format_count(words)} words"),

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from itertools import islice
 from typing import Final
 
-from app.base.models import Cell, Column, Table
+from app.base.models import Cell, CellKind, Column, Table
 from app.base.text import clean
 from app.run.address_holders import Holders
 from app.run.cache import per_world
@@ -77,6 +77,11 @@ def describe_value(variable: StorageValue, word: int, holders: Holders, enums: E
         return f"{_sign(raw, 168) / _DECIMALS:g}"
     number = _sign(raw, 8 * variable.size) if kind.startswith("int") else raw
     return format_integer(number, in_ether=holders.counts_ether)
+
+
+def get_cell_kind(variable: StorageValue) -> CellKind:
+    """Return what ``describe_value`` writes for a variable. An address may be a name."""
+    return "text" if variable.kind in ("address", "text", "short text", "text length") else "integer"
 
 
 def _sign(raw: int, bits: int) -> int:
@@ -178,7 +183,11 @@ def build_storage_table(world: World, contract: Deployed, state: State, holders:
             book.shown = wanted, _build_rows(artifact, book.slot_names, words, holders)
         rows = book.shown[1]
         is_unfinished = not book.is_complete
-    columns = Column("variable", 18, is_flexible=True), Column("type", 14), Column("value", 24, is_flexible=True)
+    columns = (
+        Column("variable", 18, is_flexible=True, kind="sentence"),
+        Column("type", 14, kind="sentence"),
+        Column("value", 24, is_flexible=True, kind="integer"),
+    )
     return Table(f"Storage {len(rows)}", columns, rows, lambda row: row, empty="Nothing is stored"), is_unfinished
 
 
@@ -217,7 +226,11 @@ def _build_row(variable: StorageValue, slot: int, words: dict[int, int], holders
         value = _read_text(slot, words)
         kind = "text"
     name = describe_path(variable.path, holders, enums)
-    return Cell(name, "accent" if len(variable.path) == 1 else "text"), Cell(clean(kind, 40), "muted"), Cell(value)
+    return (
+        Cell(name, "accent" if len(variable.path) == 1 else "text"),
+        Cell(clean(kind, 40), "muted"),
+        Cell(value, kind=get_cell_kind(variable)),
+    )
 
 
 def _read_text(slot: int, words: dict[int, int]) -> str:

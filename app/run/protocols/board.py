@@ -12,7 +12,7 @@ from itertools import islice
 from typing import Any, Final, NamedTuple, TypeVar
 
 from app.base.entities import Entity
-from app.base.formatting import format_span, name_node, shorten_hash
+from app.base.formatting import FULL_CELLS, format_span, name_node, shorten_hash
 from app.base.glyphs import get_bar
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Tone
 from app.run.blocks.credits import find_maker
@@ -168,6 +168,10 @@ class Board:
         names = ", ".join(name_node(self.world, node) for node in listed[:most])
         return names + (f" and {len(listed) - most} more" if len(listed) > most else "") or "none"
 
+    def list_all_nodes(self, nodes: Iterable[int]) -> str:
+        """Return the full names of all nodes, for copying."""
+        return ", ".join(name_node(self.world, node, FULL_CELLS) for node in nodes if node >= 0)
+
     # Content ----------------------------------------------------------------------------------------------------------
 
     def add(
@@ -180,6 +184,7 @@ class Board:
         zeros: int = 0,
         entity: Entity | None = None,
         text: str = "",
+        whole: str = "",
     ) -> None:
         """Add a value. Its explanation (``?``) shows ``numbers`` and the text for ``text``, by default the label."""
         why = self.explain(text or label, f"{label}: {value}", numbers)
@@ -194,8 +199,16 @@ class Board:
                 has_why=True,
                 entity=entity,
                 why=why,
+                whole=whole,
             )
         )
+
+    def add_nodes(
+        self, label: str, nodes: Sequence[int], *numbers: Number, tone: Tone = "text", note: str = "", text: str = ""
+    ) -> None:
+        """Add a list of nodes, which is shown shortened and copied in full."""
+        whole = self.list_all_nodes(nodes)
+        self.add(label, self.list_nodes(nodes), *numbers, tone=tone, note=note, text=text, whole=whole)
 
     def explain(self, text: str, title: str, numbers: Iterable[Number]) -> Explanation:
         """Return an explanation that refers to the protocol's documentation."""
@@ -261,11 +274,11 @@ class Board:
         members = self.members[visible]
         columns = [
             Column("node", max(4, len(_name_row(self.world.node_count - 1)))),
-            Column("state", 10, is_flexible=True),
+            Column("state", 10, is_flexible=True, kind="sentence"),
         ]
         for title in members[0].cells if members else ():
             width = max(len(_build_cell(member.cells[title]).text) for member in members)
-            columns.append(Column(title, max(len(title), width), "right"))
+            columns.append(Column(title, max(len(title), width), "right", kind="quantity"))
         return tuple(columns)
 
     def draw(

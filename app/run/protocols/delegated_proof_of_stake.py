@@ -145,7 +145,7 @@ def _add_slots(board: Board) -> None:
     )
     first = slot - slot % parameters.repetitions
     coming = [_get_turn(board, first + ahead * parameters.repetitions) for ahead in range(1, 6)]
-    board.add("next", board.list_nodes(coming), tone="muted", text="proposer")
+    board.add_nodes("next", coming, tone="muted", text="proposer")
     late = max(0, slot - state.slot - 1)
     share = ("of all slots", format_share(state.missed, state.slot))
     tone: Tone = "warning" if state.missed else "good"

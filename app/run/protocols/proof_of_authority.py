@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from app.base.commands import name_key
 from app.base.entities import Entity
-from app.base.formatting import format_span, name_maker, name_node, plural
+from app.base.formatting import FULL_CELLS, format_span, name_maker, name_node, plural
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
 from app.run.protocols.board import Board, Member, Votes, format_left, format_share
@@ -121,19 +121,20 @@ def _get_verb(authorize: bool) -> str:
 
 def _add_signers(board: Board, nodes: dict[Address, int]) -> None:
     snapshot = board.state.snapshot
-    names = board.list_nodes(nodes[signer] for signer in snapshot.signers)
-    board.add("signers", f"{len(snapshot.signers)}: {names}", ("majority", snapshot.signer_limit))
+    signers = [nodes[signer] for signer in snapshot.signers]
+    value = f"{len(signers)}: {board.list_nodes(signers)}"
+    board.add("signers", value, ("majority", snapshot.signer_limit), whole=board.list_all_nodes(signers))
     limit = snapshot.signer_limit
     recents = [(nodes[signer], height) for height, signer in snapshot.recents if height > snapshot.number + 1 - limit]
     numbers = [(name_node(board.world, node), f"#{height}, again from #{height + limit}") for node, height in recents]
-    board.add("recents", board.list_nodes(node for node, _ in recents), *numbers, note="must wait")
+    board.add_nodes("recents", [node for node, _ in recents], *numbers, note="must wait")
 
 
 def _add_votes(board: Board, nodes: dict[Address, int]) -> None:
     snapshot = board.state.snapshot
     about = dict[str, list[int]]()
     for vote in snapshot.votes:
-        name = f"{_get_verb(vote.authorize)} {name_node(board.world, nodes[vote.beneficiary])}"
+        name = f"{_get_verb(vote.authorize)} {name_node(board.world, nodes[vote.beneficiary], FULL_CELLS)}"
         about.setdefault(name, []).append(nodes[vote.signer])
     said = " · ".join(f"{name} {len(voters)}/{snapshot.signer_limit}" for name, voters in about.items())
     numbers = [(name, board.list_nodes(voters)) for name, voters in about.items()]
@@ -192,7 +193,7 @@ def draw_aura(board: Board) -> None:
     entity = Entity("node", node)
     board.add("step", value, length, tone="strong", note=note, entity=entity, text="proposer")
     coming = [board.get_node(rules.get_primary(step + ahead)) for ahead in range(1, 5)]
-    board.add("next", board.list_nodes(coming), tone="muted", text="proposer")
+    board.add_nodes("next", coming, tone="muted", text="proposer")
     score = _format_score(board.head)
     empty = plural(max(0, state.step - board.head.height), "step")
     board.add("score", score, ("head's step", state.step), note=f"{empty} empty")

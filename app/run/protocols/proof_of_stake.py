@@ -205,8 +205,10 @@ def _add_slot(board: Board, at: _Epoch) -> None:
     board.add("proposer", said, entity=Entity("node", node) if node != NOBODY else None)
     stop = min(at.first + at.slots, at.slot + 1 + NEXT_PROPOSERS)
     coming = [at.get_proposer(slot) for slot in range(at.slot + 1, stop)]
-    known = f"known when epoch {at.number + 1} begins"
-    board.add("next", board.list_nodes(coming) if coming else known, tone="muted", text="proposer")
+    if coming:
+        board.add_nodes("next", coming, tone="muted", text="proposer")
+    else:
+        board.add("next", f"known when epoch {at.number + 1} begins", tone="muted", text="proposer")
     committee = at.duties.committees[at.slot - at.first]
     heard = [index for index in committee if any(map(board.has_heard, at.votes[index]))]
     bar = get_bar(len(heard) / max(1, len(committee)), 6)
@@ -271,7 +273,9 @@ def _add_registry(board: Board, at: _Epoch) -> None:
         max((validator.effective_balance for validator in validators), default=0), constants
     )
     tone: Tone = "attack" if slashed else "good"
-    board.add("slashed", at.list_nodes(slashed), ("maximum first fine", format_stake(fine, 3)), tone=tone)
+    board.add_nodes(
+        "slashed", [*map(board.get_node, slashed)], ("maximum first fine", format_stake(fine, 3)), tone=tone
+    )
 
 
 def _draw_slots(board: Board, at: _Epoch) -> None:

@@ -113,13 +113,15 @@ def draw(board: Board) -> None:
     board.add("log", value, ("majority", rules.majority), note=note)
     board.add_running()
     parameters = next(iter(board.world.consensus.agents.values())).parameters  # type: ignore[attr-defined]
-    value = f"term {at.term}"
+    value = whole = f"term {at.term}"
     if at.messages:
-        value += f": {board.list_nodes(at.asked)} asked · {plural(len(at.voters), 'vote')} given"
+        outcome = f"asked · {plural(len(at.voters), 'vote')} given"
+        value += f": {board.list_nodes(at.asked)} {outcome}"
+        whole += f": {board.list_all_nodes(at.asked)} {outcome}"
     numbers = ("voters", board.list_nodes(at.voters)), ("needed", f"{rules.majority}, including the candidate")
     beat = ("heartbeat", format_span(parameters.heartbeat))
     timeout = format_span(parameters.election_timeout)
-    board.add("election", value, *numbers, beat, note=f"timeout {timeout}")
+    board.add("election", value, *numbers, beat, note=f"timeout {timeout}", whole=whole)
     _draw_logs(board, entries, at.leader)
     _add_nodes(board, clusters, entries)
     if board.head.height:

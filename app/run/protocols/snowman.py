@@ -30,9 +30,10 @@ def draw(board: Board) -> None:
     heads = Counter(preferred).most_common()
     names = {f"#{tree.records[index].height} {tree.records[index].hash.hex()[:4]}": count for index, count in heads}
     said = " · ".join(f"{name} {count}/{len(nodes)}" for name, count in list(names.items())[:3])
+    whole = ", ".join(tree.records[index].hash.hex() for index, _ in heads)
     is_one = len(heads) == 1
     note = "all agree" if len(heads) == 1 else f"{len(heads)} heads"
-    board.add("preference", said, *names.items(), tone="good" if is_one else "warning", note=note)
+    board.add("preference", said, *names.items(), tone="good" if is_one else "warning", note=note, whole=whole)
     rule = f"needs {parameters.alpha} of {parameters.sample_size}, {parameters.beta} times in a row"
     numbers = (
         ("K, peers asked", parameters.sample_size),
@@ -82,7 +83,7 @@ def _add_window(board: Board) -> None:
     said = f"{window} · {name}'s" if window >= 0 else f"{name} in {format_span(wait_us)}"
     numbers = ("window length", format_span(parameters.window)), ("interval", format_span(parameters.interval))
     board.add("window", said, *numbers, tone="strong", entity=Entity("node", due[0]))
-    board.add("next", board.list_nodes(due[1:]), tone="muted", text="proposer")
+    board.add_nodes("next", due[1:], tone="muted", text="proposer")
 
 
 def _find_undecided(board: Board, base: BlockRecord) -> list[BlockRecord]:

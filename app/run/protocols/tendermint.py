@@ -103,7 +103,8 @@ def draw(board: Board) -> None:
     out = board.list_nodes(board.get_node(index) for index, power in enumerate(at.state.powers) if not power)
     numbers = ("convicted so far", out), ("kept for", plural(KEPT_HEIGHTS, "height"))
     said = f"against {board.list_nodes(map(board.get_node, accused))}" if accused else "none"
-    board.add("evidence", said, *numbers, tone="attack" if accused else "good")
+    whole = board.list_all_nodes(map(board.get_node, accused))
+    board.add("evidence", said, *numbers, tone="attack" if accused else "good", whole=whole)
     _draw_votes(board, shown)
     _add_validators(board, at, accused)
     backers = shown.list_heard(PRECOMMIT, shown.proposals[shown.round]) if shown.round in shown.proposals else []
@@ -130,7 +131,7 @@ def _add_round(board: Board, at: _Height) -> None:
     said = f"■ {shorten_hash(block.hash)}" if block is not None else "◌ nothing yet"
     entity = Entity("block", block.hash) if block is not None else Entity("node", proposers[0])
     board.add("proposer", f"{name_node(board.world, proposers[0])} · {said}", entity=entity)
-    board.add("next rounds", board.list_nodes(proposers[1:]), tone="muted", text="proposer")
+    board.add_nodes("next rounds", proposers[1:], tone="muted", text="proposer")
     grown = at.round * parameters.timeout_delta
     timeouts = {
         step: format_span(getattr(parameters, f"timeout_{step}") + grown) for step in ("propose", PREVOTE, PRECOMMIT)

@@ -20,7 +20,7 @@ from textual.widget import Widget
 from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.models import Explanation
-from app.base.text import clip
+from app.base.text import clean_lines, clip
 from app.run.session import Session
 from app.terminal.shell.accessibility import is_field
 from app.terminal.shell.clipboard import copy_text
@@ -205,14 +205,14 @@ class Choosing(_Base):
             self.app.open_entity(entity)
 
     def on_field_list_copy_asked(self) -> None:
-        """Copy the selected field's entity in full, or its value."""
+        """Copy the selected field's entity, or else its whole value."""
         focused = self.screen.focused
         assert isinstance(focused, FieldList)
         field = focused.fields[focused.cursor]
         if field.entity is not None:
             self.screen.action_copy()
         else:
-            copy_text(self.app, field.value, field.label.strip())
+            copy_text(self.app, clean_lines(field.whole or field.value), field.label.strip())
 
     def _open(self) -> None:
         self.open_chosen()

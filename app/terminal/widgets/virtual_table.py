@@ -13,9 +13,9 @@ from textual.reactive import reactive
 from textual.scroll_view import ScrollView
 from textual.strip import Strip
 
+from app.base.cells import shorten_cell
 from app.base.models import Cell, Column, Table
-from app.base.quantities import round_to_fit
-from app.base.text import abridge, clean, cut, fit, wrap
+from app.base.text import clean, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, LinesWidget
 from app.terminal.widgets.keys import bind, find_offer
 from app.terminal.widgets.run_memory import OfRun
@@ -23,7 +23,6 @@ from app.terminal.widgets.run_memory import OfRun
 Row = Sequence[Cell | str]
 HEADER_ROWS = 1
 _GAP = 2
-_MAX_NUMBER_CELLS = 120
 
 
 class VirtualTable(LinesWidget, ScrollView, can_focus=True):
@@ -118,7 +117,7 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         canvas = Canvas(self.size.width, 1)
         index = y - HEADER_ROWS + self.scroll_offset.y
         if y < HEADER_ROWS:
-            self._draw_row(canvas, [column.title for column in self.columns], "title")
+            self._draw_row(canvas, [Cell(column.title, kind="sentence") for column in self.columns], "title")
         elif self.count == 0:
             lines = self._wrap_empty()
             if 0 <= (line := y - HEADER_ROWS - 1) < len(lines):
@@ -139,8 +138,8 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         x = 1
         for column, width, cell in zip(self.columns, self.get_widths(canvas.width), row, strict=False):
             if width:
-                text, tone = (cell.text, cell.tone) if isinstance(cell, Cell) else (cell, "text")
-                canvas.put(x, 0, fit(_shorten(text, width, column), width, column.justify), tone)
+                text, tone, kind = cell if isinstance(cell, Cell) else Cell(cell)
+                canvas.put(x, 0, fit(shorten_cell(text, width, kind or column.kind), width, column.justify), tone)
                 x += width + _GAP
         canvas.paint(0, 0, canvas.width, pen)
 
@@ -212,14 +211,3 @@ def _take_widths(columns: tuple[Column, ...], width: int, *, has_spares: bool) -
         widths[index] = min(column.width, left)
         left -= widths[index] + _GAP
     return widths
-
-
-def _shorten(text: str, width: int, column: Column) -> str:
-    """Return a cell's text in at most ``width`` cells. A number is rounded, and words are shortened."""
-    rounded = _round(text, width, column.is_cost) if width < len(text) <= _MAX_NUMBER_CELLS else None
-    return abridge(rounded or text, width)
-
-
-@lru_cache(maxsize=1024)
-def _round(text: str, width: int, is_cost: bool) -> str | None:
-    return round_to_fit(text, width, is_cost=is_cost)

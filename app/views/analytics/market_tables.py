@@ -28,9 +28,9 @@ def build_token_table(ratings: list[TokenRating]) -> Table[TokenRating]:
 
     columns = (
         Column("token", 6),
-        Column("grade", 5),
-        Column("price $", 9, "right"),
-        Column("weakest part", 20, is_flexible=True),
+        Column("grade", 5, kind="sentence"),
+        Column("price $", 9, "right", kind="quantity"),
+        Column("weakest part", 20, is_flexible=True, kind="sentence"),
     )
     empty = "This run has no tokens. Try the token-market scenario."
     return Table("Tokens", columns, ratings, build_row, empty=empty, explain=explain)
@@ -54,7 +54,11 @@ def build_frontier_table(allocation: Allocation | None) -> Table[Mix]:
             "An efficient portfolio", numbers=_list_weights(mix), text=(f"{text} Return and risk are in % per minute.")
         )
 
-    columns = (Column("risk", 5, "right"), Column("return", 6, "right"), Column("mix in %", 16, is_flexible=True))
+    columns = (
+        Column("risk", 5, "right", kind="quantity"),
+        Column("return", 6, "right", kind="quantity"),
+        Column("mix in %", 16, is_flexible=True, kind="sentence"),
+    )
     return Table(
         "Frontier", columns, allocation.frontier if allocation else [], build_row, empty=TOO_EARLY, explain=explain
     )
@@ -74,7 +78,11 @@ def build_backtest_table(allocation: Allocation | None) -> Table[Backtest]:
         )
         return Explanation(backtest.name.replace("_", " "), numbers=_list_weights(backtest.chosen), text=text)
 
-    columns = (Column("portfolio", 16, is_flexible=True), Column("expected", 8, "right"), Column("got", 8, "right"))
+    columns = (
+        Column("portfolio", 16, is_flexible=True),
+        Column("expected", 8, "right", kind="quantity"),
+        Column("got", 8, "right", kind="quantity"),
+    )
     backtests = allocation.backtests if allocation else []
     return Table("Test on later data", columns, backtests, build_row, empty=TOO_EARLY, explain=explain)
 

@@ -24,9 +24,9 @@ GRADES: Final = {
 TREND_CELLS: Final = 12
 MAX_BLOCKS: Final = 500
 COLUMNS: Final = (
-    Column("", 29, is_flexible=True),
-    Column("now", 10, "right"),
-    Column("unit", 12),
+    Column("", 29, is_flexible=True, kind="sentence"),
+    Column("now", 10, "right", kind="quantity"),
+    Column("unit", 12, kind="quantity"),
     Column("trend", TREND_CELLS),
 )
 _TERM: Final = r"(?:^|(?<=[(/·+−] )|(?<=\())({})(?=$|\)| [/·+−])"  # matches complete terms only

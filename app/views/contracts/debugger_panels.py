@@ -8,14 +8,15 @@ from typing import Any, Final
 from rich.cells import cell_len
 
 from app.base.formatting import format_coins, format_count
-from app.base.models import Cell, Column, Marked, NamedValue, Table, Tone
+from app.base.models import Cell, CellKind, Column, Marked, NamedValue, Table, Tone
 from app.base.text import clean
+from app.run.address_fields import build_address_field, build_phrase_field
 from app.run.address_holders import Holders
 from app.run.contracts.contracts import NO_ABI, describe_data
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.failure_causes import find_cause
 from app.run.contracts.notation import adapt_holders
-from app.run.contracts.storage import describe_path, describe_value
+from app.run.contracts.storage import describe_path, describe_value, get_cell_kind
 from app.run.contracts.values import format_integer, shorten_integer, write_value
 from app.views.contracts.console_log import is_log, list_logs, read_log
 from app.views.contracts.debugger_variables import build_variable_table
@@ -34,6 +35,8 @@ MAX_DIGITS: Final = 14
 """Maximum width of a number in the before and after columns."""
 MAX_MARKED_LINES: Final = 6
 _MAX_MEASURED_WRITES: Final = 50
+_LEAST_ADDRESS: Final = 1 << 64
+"""A smaller word is taken for a number."""
 UNMAPPED: Final = "unmapped"
 _OTHER_BREAKS: Final = re.compile(r"[\r\v\f\x1c-\x1e\x85\u2028\u2029]")
 """Characters that end a line for Python, but not in a source map."""
@@ -88,7 +91,8 @@ def _build_line_field(debugger: Debugger) -> NamedValue:
         note = "no matching source line" if debugger.sources.has_source(debugger.call) else "no source"
         return NamedValue("line", "line", UNMAPPED, "warning", note=note)
     frame = debugger.sources.get(debugger.index).frame
-    return NamedValue("line", "line", clean(str(line), 60), note=clean(frame.function.name, 60) if frame else "")
+    note = clean(frame.function.name, 60) if frame else ""
+    return NamedValue("line", "line", clean(str(line), 60), note=note, whole=str(line))
 
 
 def describe_position(debugger: Debugger) -> str:
@@ -104,20 +108,16 @@ def build_step_fields(debugger: Debugger, holders: Holders) -> tuple[NamedValue,
     artifact = debugger.get_artifact(debugger.call)
     reason = artifact.reasons.get(step.pc, "") if artifact and not debugger.creates(call) else ""
     way = "delegate call" if call.kind == "DELEGATECALL" else ""
+    tone: Tone = "good" if debugger.trace.result.success else "bad"
     return (
         NamedValue("step", "step", f"{format_count(step.index + 1)} of {format_count(len(debugger.trace))}"),
         _build_line_field(debugger),
         NamedValue("opcode", "opcode", f"{step.name} at {step.pc}", "accent", note=reason),
         NamedValue("gas", "gas left", format_count(step.gas), note=f"costs {format_count(step.cost)}"),
-        NamedValue("contract", "in", clean(describe_location(call, artifact, holders), 60), "strong", note=way),
-        NamedValue("caller", "called by", clean(holders.describe_long(call.caller), 60)),
+        build_phrase_field("contract", "in", partial(describe_location, call, artifact), holders, "strong", note=way),
+        build_address_field("caller", "called by", call.caller, holders),
         NamedValue("value", "with", format_coins(call.value, holders.ledger) if call.value else "no coins", "muted"),
-        NamedValue(
-            "outcome",
-            "result",
-            clean(describe_outcome(debugger, holders), 80),
-            "good" if debugger.trace.result.success else "bad",
-        ),
+        build_phrase_field("outcome", "result", partial(describe_outcome, debugger), holders, tone),
     )
 
 
@@ -172,11 +172,19 @@ def describe_outcome(debugger: Debugger, holders: Holders) -> str:
 
 def describe_word(word: int, holders: Holders) -> str:
     """Format a word by its most likely type: a known address, a small number, or 32 bytes."""
-    if word < 1 << 64:
+    if word < _LEAST_ADDRESS:
         return f"{format_integer(word)}"
     if word < 1 << 160 and (known := holders.get(Address(word.to_bytes(20)))) is not None:
         return clean(known.name, 40)
     return f"{word:#x}"
+
+
+def _get_word_kind(word: int) -> CellKind:
+    return "integer" if word < _LEAST_ADDRESS else "text"
+
+
+def _build_stack_row(depth: int, word: int, holders: Holders) -> tuple[Cell, ...]:
+    return Cell(str(depth), "muted"), Cell(describe_word(word, holders), kind=_get_word_kind(word))
 
 
 def _build_write_row(debugger: Debugger, change: StorageChange, holders: Holders) -> tuple[Cell, ...]:
@@ -191,7 +199,9 @@ def _build_write_row(debugger: Debugger, change: StorageChange, holders: Holders
         for variable in variables
     ]
     changed = [row for row in shown if row[1] != row[2]]
+    before_kind = after_kind = get_cell_kind(variables[0]) if len(variables) == 1 else None
     if not changed:
+        before_kind, after_kind = map(_get_word_kind, (change.old, change.new))
         word = f"{change.key:#x}"
         words = (describe_word(change.old, holders), describe_word(change.new, holders))
         slot = word if len(word) < 12 else f"{word[:12]}…"
@@ -202,7 +212,8 @@ def _build_write_row(debugger: Debugger, change: StorageChange, holders: Holders
     if change.step == debugger.index:
         tone = "warning"
         mark = Cell("▸", "warning")
-    return mark, Cell(clean(f"{names} · {owner}", 100), tone), Cell(befores, "muted"), Cell(afters, tone)
+    where = Cell(clean(f"{names} · {owner}", 100), tone)
+    return mark, where, Cell(befores, "muted", before_kind), Cell(afters, tone, after_kind)
 
 
 def _build_write_table(debugger: Debugger, holders: Holders) -> Table[StorageChange]:
@@ -213,9 +224,9 @@ def _build_write_table(debugger: Debugger, holders: Holders) -> Table[StorageCha
 
     def fit(title: str, column: int) -> Column:
         cells = max((cell_len(row[column].text) for row in rows), default=MAX_DIGITS)
-        return Column(title, min(max(cells, len(title)), MAX_DIGITS), "right")
+        return Column(title, min(max(cells, len(title)), MAX_DIGITS), "right", kind="integer")
 
-    columns = Column("", 1), Column("where", 14, is_flexible=True), fit("before", 2), fit("after", 3)
+    columns = Column("", 1), Column("where", 14, is_flexible=True, kind="sentence"), fit("before", 2), fit("after", 3)
     return Table(f"Storage {len(writes)}", columns, writes, build_row, empty="No writes")
 
 
@@ -287,26 +298,30 @@ def build_tables(debugger: Debugger, holders: Holders) -> dict[str, Table[Any]]:
         "writes": _build_write_table(debugger, holders),
         "functions": Table(
             "Call stack",
-            (Column("function, innermost first", 20, is_flexible=True), Column("line", 22)),
+            (Column("function, innermost first", 20, is_flexible=True), Column("line", 22, kind="sentence")),
             list(debugger.sources.iter_stack(debugger.index)),
             lambda entry: _build_function_row(debugger, entry, holders),
         ),
         "stack": Table(
             "Stack",
-            (Column("", 3, "right"), Column("stack, top first", 20, is_flexible=True)),
+            (Column("", 3, "right", kind="quantity"), Column("stack, top first", 20, is_flexible=True)),
             range(len(step.stack)),
-            lambda depth: (Cell(str(depth), "muted"), Cell(describe_word(step.stack[-1 - depth], holders))),
+            lambda depth: _build_stack_row(depth, step.stack[-1 - depth], holders),
             empty="Empty",
         ),
         "calls": Table(
             f"Calls {len(calls)}",
-            (Column("calls", 30, is_flexible=True), Column("coins", 10, "right"), Column("gas", 9, "right")),
+            (
+                Column("calls", 30, is_flexible=True, kind="sentence"),
+                Column("coins", 10, "right", kind="quantity"),
+                Column("gas", 9, "right", kind="quantity"),
+            ),
             calls,
             lambda call: _build_call_row(debugger, call, holders),
         ),
         "memory": Table(
             "Memory",
-            (Column("at", 6, "right"), Column("memory", 64, is_flexible=True)),
+            (Column("at", 6, "right", kind="sentence"), Column("memory", 64, is_flexible=True)),
             range(0, len(step.memory), WORD_BYTES),
             lambda at: (
                 Cell(f"{at:#x}", "muted"),

@@ -5,12 +5,12 @@ from itertools import islice
 from typing import Final, NamedTuple
 
 from app.base.formatting import plural
-from app.base.models import Cell, Column, Table
+from app.base.models import Cell, CellKind, Column, Table
 from app.base.text import clean
 from app.run.address_holders import Holders
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.notation import adapt_holders, is_in_ether
-from app.run.contracts.storage import describe_path, describe_value
+from app.run.contracts.storage import describe_path, describe_value, get_cell_kind
 from app.run.contracts.values import format_integer, name_type, write_value
 from chain.contracts.abi import NO_ENUMS
 from chain.contracts.abi_types import AbiType, Array, Tuple
@@ -41,6 +41,7 @@ class VariableRow(NamedTuple):
     type: str
     value: str
     is_state: bool = False
+    kind: CellKind = "integer"
 
 
 def _iter_rows(name: str, label: str, kind: AbiType, value: object, holders: Holders) -> Iterator[VariableRow]:
@@ -54,7 +55,9 @@ def _iter_rows(name: str, label: str, kind: AbiType, value: object, holders: Hol
         yield VariableRow(name, label, f"length {len(value)}")
     else:
         parts = []
-        yield VariableRow(name, label, f'"{text}"' if isinstance(value, str) else text)
+        is_text = isinstance(value, str | bytes)  # an address may be a name
+        shown = f'"{text}"' if isinstance(value, str) else text
+        yield VariableRow(name, label, shown, kind="text" if is_text else "integer")
     for part_name, part_type, part in parts:
         for row in _iter_rows(part_name, name_type(part_type), part_type, part, holders):
             yield row._replace(name=f"  {row.name}")
@@ -116,7 +119,8 @@ def _iter_read(debugger: Debugger, read: StateRead, holders: Holders) -> Iterato
         parts = [owner, *(describe_path((part,), holders, enums) for part in stored.path), suffix]
         *beginnings, name = _wrap_path([part for part in parts if part])
         yield from (VariableRow(beginning, "", "", is_state=True) for beginning in beginnings)
-        yield VariableRow(name, kind, describe_value(stored, read.value, holders, enums), is_state=True)
+        value = describe_value(stored, read.value, holders, enums)
+        yield VariableRow(name, kind, value, is_state=True, kind=get_cell_kind(stored))
 
 
 def _list_state(debugger: Debugger, holders: Holders) -> list[VariableRow]:
@@ -140,21 +144,21 @@ def build_variable_table(debugger: Debugger, holders: Holders) -> Table[Variable
         rows = [] if artifact is None else list(_iter_arguments(debugger, artifact, holders))
     rows += _list_state(debugger, holders)
     paid = format_integer(debugger.call.value, in_ether=is_in_ether(holders.ledger))
-    rows.append(VariableRow("msg.sender", "address", holders.describe(debugger.call.caller)))
+    rows.append(VariableRow("msg.sender", "address", holders.describe(debugger.call.caller), kind="text"))
     rows.append(VariableRow("msg.value", "uint256", paid))
 
     def fit(heading: str, texts: list[str]) -> Column:
-        return Column(heading, min(max(map(len, [heading, *texts])) + 1, _MAX_LABEL_CELLS))
+        return Column(heading, min(max(map(len, [heading, *texts])) + 1, _MAX_LABEL_CELLS), kind="sentence")
 
     has_long_name = any(len(row.name) > _MAX_LABEL_CELLS for row in rows)
     columns = (
         fit("name", [row.name for row in rows])._replace(is_flexible=has_long_name),
         fit("type", [row.type for row in rows]),
-        Column("value", 6, is_flexible=True),
+        Column("value", 6, is_flexible=True, kind="integer"),
     )
     return Table(title, columns, rows, _build_cells)
 
 
 def _build_cells(row: VariableRow) -> tuple[Cell, ...]:
     name = Cell(clean(row.name, 120), "strong" if row.is_state else "accent")
-    return name, Cell(clean(row.type, 60), "muted"), Cell(clean(row.value, 200))
+    return name, Cell(clean(row.type, 60), "muted"), Cell(clean(row.value, 200), kind=row.kind)

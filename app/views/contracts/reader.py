@@ -5,7 +5,7 @@ from string import Formatter
 from typing import Any, Final, NamedTuple, TypeVar
 
 from app.base.formatting import format_amount, format_coins, format_span
-from app.base.models import Line, NamedValue, Series
+from app.base.models import Line, NamedValue, Series, Tone
 from app.figures.model import Figure
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
@@ -186,6 +186,12 @@ class ContractReader(Formatter):
 
     def name(self, address: bytes) -> str:
         return self.holders.describe(Address(address))
+
+    def build_holder_field(
+        self, key: str, label: str, address: bytes, tone: Tone = "text", note: str = ""
+    ) -> NamedValue:
+        """Return a field that shows the name of an address, and copies the address."""
+        return NamedValue(key, label, self.name(address), tone, note=note, whole=self.holders.write(Address(address)))
 
     def coins(self, amount: int, decimals: int | None = None) -> str:
         return format_coins(amount, self.ledger, decimals)

@@ -8,8 +8,7 @@ from typing import Any, Final, NamedTuple
 from app.base.commands import get_command, name_entry
 from app.base.entities import Entity
 from app.base.formatting import format_amount, format_bytes, format_clock, format_coins, name_node, plural, shorten_hash
-from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
-from app.base.text import clean
+from app.base.models import Cell, CellKind, Column, Explanation, NamedValue, Table, Tone
 from app.run.address_holders import HolderKind, Holders
 from app.run.blocks.earnings import find_earning
 from app.run.blocks.heads import get_canonical
@@ -209,11 +208,11 @@ def _count_waiting(world: World, payments: Sequence[TransactionRecord], at_us: T
 
 _HISTORY_COLUMNS: Final = (
     Column("", 1),
-    Column("when", 12),
+    Column("when", 12, kind="quantity"),
     Column("", 2),
     Column("other side", 10, is_flexible=True),
-    Column("amount", 13, "right"),
-    Column("block", 9, "right"),
+    Column("amount", 13, "right", kind="quantity"),
+    Column("block", 9, "right", kind="integer"),
     Column("memo", 8, is_flexible=True),
 )
 
@@ -254,10 +253,10 @@ def _build_history(views: TransactionViews, holders: Holders, address: Address, 
             Cell(mark, tone),
             Cell(format_clock(record.submitted_us), "muted"),
             Cell(side.arrow),
-            Cell(side.other),
+            Cell(side.other, kind=side.other_kind),
             Cell(side.amount, "muted" if view.ending else side.tone),
             Cell(AT_RISK if payment.is_at_risk else location, tone),
-            Cell(side.note, "muted"),
+            side.note,
         )
 
     title = f"History {len(history)}"
@@ -299,29 +298,31 @@ class _Side(NamedTuple):
     other: str
     amount: str
     tone: Tone
-    note: str
+    note: Cell
+    other_kind: CellKind = "text"
 
 
 def _get_side(holders: Holders, payment: Payment) -> _Side:
     action = (payment.tokens and read_transfer(payment.action)) or payment.action
     phrase = describe_action(action, holders)
     is_payment = bool(action.get_payments())
-    note = clean(payment.memo if is_payment else phrase.note, 60)
+    note = Cell(payment.memo, "muted") if is_payment else Cell(phrase.note, "muted", "sentence")
     amount = format_change(payment, holders.ledger, 4)
     if payment.is_own:
         return _Side("↻", "itself", amount, "text", note)
     if not payment.is_outgoing:
         return _Side("←", holders.describe(payment.other), amount, "good" if payment.amount >= 0 else "text", note)
-    return _Side("→", phrase.object if is_payment else f"{phrase.verb} {phrase.object}", amount, "text", note)
+    other = phrase.object if is_payment else f"{phrase.verb} {phrase.object}"
+    return _Side(arrow="→", other=other, amount=amount, tone="text", note=note, other_kind=phrase.object_kind)
 
 
 _MINED_COLUMNS: Final = (
     Column("", 1),
-    Column("height", 8, "right"),
+    Column("height", 8, "right", kind="integer"),
     Column("hash", 9),
-    Column("when", 12),
-    Column("reward", 13, "right"),
-    Column("state", 12, is_flexible=True),
+    Column("when", 12, kind="quantity"),
+    Column("reward", 13, "right", kind="quantity"),
+    Column("state", 12, is_flexible=True, kind="sentence"),
 )
 
 

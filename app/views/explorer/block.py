@@ -150,12 +150,12 @@ def build_refused_fields(world: World, refusal: Record, rule: str, message: str)
 
 
 _TRANSACTION_COLUMNS: Final = (
-    Column("#", 3, "right"),
+    Column("#", 3, "right", kind="quantity"),
     Column("id", 9, is_spare=True),
     Column("from", 7, is_flexible=True),
     Column("to", 7, is_flexible=True),
-    Column(COIN_SYMBOL, 9, "right"),
-    Column("fee", 8, "right", is_cost=True),
+    Column(COIN_SYMBOL, 9, "right", kind="quantity"),
+    Column("fee", 8, "right", kind="cost"),
 )
 
 
@@ -172,7 +172,7 @@ def build_transactions_table(world: World, holders: Holders, record: BlockRecord
             Cell(str(index), "muted"),
             Cell(shorten_hash(signed.id)),
             Cell(holders.describe(signed.sender)),
-            Cell(phrase.object if phrase.verb == "pay" else f"{phrase.verb} {phrase.object}"),
+            Cell(phrase.object if phrase.verb == "pay" else f"{phrase.verb} {phrase.object}", kind=phrase.object_kind),
             Cell(format_amount(action.amount, world.setup.ledger, 4), "strong"),
             Cell(format_amount(receipts[index].fee, world.setup.ledger, 6), "muted"),
         )
@@ -190,8 +190,8 @@ def build_transactions_table(world: World, holders: Holders, record: BlockRecord
 _NODE_COLUMNS: Final = (
     Column("node", 6),
     Column("place", 10, is_flexible=True),
-    Column("received at", 13, "right"),
-    Column("delay", 10, "right"),
+    Column("received at", 13, "right", kind="quantity"),
+    Column("delay", 10, "right", kind="quantity"),
     Column("from", 6),
 )
 
@@ -231,8 +231,8 @@ _SIBLING_COLUMNS: Final = (
     Column("", 2),
     Column("hash", 12),
     Column("made by", 8),
-    Column("when", 13, "right"),
-    Column("state", 16, is_flexible=True),
+    Column("when", 13, "right", kind="quantity"),
+    Column("state", 16, is_flexible=True, kind="sentence"),
 )
 
 

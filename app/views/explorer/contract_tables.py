@@ -5,6 +5,7 @@ reason for a failure.
 """
 
 from collections import Counter
+from functools import partial
 from typing import Any
 
 from app.base.commands import name_key
@@ -12,6 +13,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_count
 from app.base.models import Cell, Column, NamedValue, Table
 from app.base.text import clean
+from app.run.address_fields import build_phrase_field
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
 from app.run.cache import per_world
@@ -30,7 +32,7 @@ def build_contract_fields(contract: Deployed) -> tuple[NamedValue, ...]:
     artifact = contract.artifact
     if artifact is None:
         return (NamedValue("source", "source", "not known", "muted", note="open its artifact: 5, then L"),)
-    return (NamedValue("source", "source", clean(artifact.name, 40), "accent", note=clean(artifact.compiler, 40)),)
+    return (NamedValue("source", "source", artifact.name, "accent", note=clean(artifact.compiler, 40)),)
 
 
 def build_contract_tables(world: World, holders: Holders, contract: Deployed, at_us: TimeUs) -> tuple[Table[Any], ...]:
@@ -68,7 +70,11 @@ def _build_callers(world: World, contract: Deployed, holders: Holders) -> Table[
 
     title = f"Callers {format_count(len(callers))}"
     empty = "No calls yet"
-    columns = Column("caller", 14, is_flexible=True), Column("calls", 6, "right"), Column("failed", 6, "right")
+    columns = (
+        Column("caller", 14, is_flexible=True),
+        Column("calls", 6, "right", kind="quantity"),
+        Column("failed", 6, "right", kind="quantity"),
+    )
     return Table(
         title=title,
         columns=columns,
@@ -99,17 +105,19 @@ def build_call_fields(
     if isinstance(action, Call | Transfer):
         code = world.ledger.state(interaction.block.hash).get_code(action.recipient)
         abi, holders = _find_notation(holders, library, code)
-        text = contracts.describe_data(interaction.signed.transaction.data, abi, holders)
-        fields.append(
-            NamedValue("call", "call", clean(text, 200), "strong", note=f"press {name_key('page.debug')} to debug")
-        )
+        write = partial(contracts.describe_data, interaction.signed.transaction.data, abi)
+        note = f"press {name_key('page.debug')} to debug"
+        fields.append(build_phrase_field("call", "call", write, holders, "strong", note=note))
     if receipt.created is not None:
         name = holders.describe_long(receipt.created)
         entity = Entity("address", receipt.created)
         fields.append(NamedValue("created", "created", name, "accent", entity=entity))
+
+    def explain_failure(holders: Holders) -> str:
+        return library.explain_revert(receipt.output, abi, holders) if receipt.output else receipt.error
+
     if not receipt.is_success:
-        why = library.explain_revert(receipt.output, abi, holders) if receipt.output else receipt.error
-        fields.append(NamedValue("failed", "failed", clean(why, 200), "bad"))
+        fields.append(build_phrase_field("failed", "failed", explain_failure, holders, "bad"))
     return fields
 
 
@@ -121,7 +129,7 @@ def build_event_table(world: World, holders: Holders, interaction: Interaction, 
         name, values = contracts.describe_log(log, *_find_notation(holders, library, code))
         return Cell(holders.describe(log.address), "accent"), Cell(clean(name, 30)), Cell(clean(values, 160))
 
-    columns = Column("contract", 12), Column("event", 14), Column("values", 24, is_flexible=True)
+    columns = Column("contract", 12), Column("event", 14), Column("values", 24, is_flexible=True, kind="sentence")
     title = f"Events {len(interaction.receipt.logs)}"
     logs = interaction.receipt.logs
     return Table(

@@ -6,7 +6,7 @@ from typing import Final
 from app.base.entities import Entity, Kind
 from app.base.formatting import format_clock, format_count, name_node, plural, shorten_hash
 from app.base.models import Cell, Column, Explanation, NamedValue, Table
-from app.base.text import clean
+from app.base.text import clean, clean_lines
 from app.run.address_holders import Holders
 from app.run.blocks.index import get_index
 from app.views.explorer.block import build_refused_fields
@@ -16,11 +16,11 @@ from chain.simulation.world import World
 from chain.units import TimeUs
 
 _EVENT_COLUMNS: Final = (
-    Column("when", 13, "right"),
+    Column("when", 13, "right", kind="quantity"),
     Column("what", 20),
     Column("node", 5),
     Column("about", 9),
-    Column("detail", 20, is_flexible=True),
+    Column("detail", 20, is_flexible=True, kind="sentence"),
 )
 _EVENT_TONES: Final = {"refused": "bad", "command": "accent", "block": "text", "transaction": "muted"}
 
@@ -72,7 +72,7 @@ def build_event_page(simulation: Simulation, _holders: Holders, index: int, at_u
     record = records[index]
     why = explain_event(simulation.world, index)
     title = record.kind.replace("-", " ")
-    rest = clean(record.describe(), 400)
+    rest = clean_lines(record.describe())
     is_refusal = record.kind.startswith("refused")
     if record.kind.startswith("refused-"):
         fields = build_refused_fields(simulation.world, record, why.rule, why.text)

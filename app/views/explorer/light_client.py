@@ -25,12 +25,12 @@ from chain.simulation.world import World
 from chain.units import TimeUs
 
 _HEADERS: Final = (
-    Column("height", 9, "right"),
+    Column("height", 9, "right", kind="integer"),
     Column("hash", 9),
-    Column("parent", 12),
-    Column("seal", 26, is_flexible=True),
-    Column("holds", 8, "right"),
-    Column("leaves out", 10, "right"),
+    Column("parent", 12, kind="sentence"),
+    Column("seal", 26, is_flexible=True, kind="sentence"),
+    Column("holds", 8, "right", kind="quantity"),
+    Column("leaves out", 10, "right", kind="quantity"),
 )
 
 

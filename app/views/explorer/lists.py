@@ -39,11 +39,11 @@ def rank_accounts(world: World, state: State) -> list[tuple[int, Address]]:
 
 
 _RICHEST: Final = (
-    Column("rank", 6, "right"),
+    Column("rank", 6, "right", kind="quantity"),
     Column("account", 12, is_flexible=True),
     Column("kind", 12, is_flexible=True),
-    Column("balance", 20, "right"),
-    Column("share", 8, "right"),
+    Column("balance", 20, "right", kind="quantity"),
+    Column("share", 8, "right", kind="quantity"),
 )
 
 
@@ -90,13 +90,13 @@ def build_rich_list(simulation: Simulation, holders: Holders, at_us: TimeUs) -> 
 
 
 _DOUBLES: Final = (
-    Column("when", 13, "right"),
+    Column("when", 13, "right", kind="quantity"),
     Column("account", 10, is_flexible=True),
-    Column("nonce", 6, "right"),
+    Column("nonce", 6, "right", kind="integer"),
     Column("first", 9),
-    Column("became", 20, is_flexible=True),
+    Column("became", 20, is_flexible=True, kind="sentence"),
     Column("second", 9),
-    Column("became", 20, is_flexible=True),
+    Column("became", 20, is_flexible=True, kind="sentence"),
 )
 
 
@@ -137,10 +137,10 @@ def build_double_spends(simulation: Simulation, holders: Holders, at_us: TimeUs)
 
 _CONTRACTS: Final = (
     Column("address", 14, is_flexible=True),
-    Column("code", 10, "right"),
-    Column("balance", 14, "right"),
-    Column("since", 9, "right"),
-    Column("calls", 7, "right"),
+    Column("code", 10, "right", kind="quantity"),
+    Column("balance", 14, "right", kind="quantity"),
+    Column("since", 9, "right", kind="quantity"),
+    Column("calls", 7, "right", kind="quantity"),
 )
 
 

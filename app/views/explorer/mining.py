@@ -12,7 +12,7 @@ from typing import Final, Literal, NamedTuple
 from msgspec.structs import replace
 
 from app.base.commands import name_key
-from app.base.formatting import format_count, format_hashes, format_span, name_maker, name_node, plural
+from app.base.formatting import FULL_CELLS, format_count, format_hashes, format_span, name_maker, name_node, plural
 from app.base.glyphs import RIVAL
 from app.base.models import Explanation, NamedValue
 from app.run.blocks.heads import get_canonical, get_node_head, name_block
@@ -254,5 +254,5 @@ def describe_turn(world: World, at_us: TimeUs) -> tuple[str, tuple[NamedValue, .
         return sentence, ()
     board = Board(world, at_us, node, presentation.title, presentation.explained)
     presentation.draw(board)
-    viewer = NamedValue("viewer", "as seen by", board.viewer, "muted")
+    viewer = NamedValue("viewer", "as seen by", board.viewer, "muted", whole=name_node(world, node, FULL_CELLS))
     return sentence, (*(field for field in board.fields if field.label in presentation.wording.turn), viewer)

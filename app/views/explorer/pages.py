@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import Final, NamedTuple
 
 from app.base.entities import Entity
-from app.base.formatting import name_node
+from app.base.formatting import FULL_CELLS, name_node
 from app.base.models import Explanation, NamedValue
 from app.run.address_holders import Holders
 from app.run.protocols.fork_choice import explain_state
@@ -91,7 +91,7 @@ def explain_entity(simulation: Simulation, holders: Holders, entity: Entity, at_
 def get_copy_text(simulation: Simulation, holders: Holders, entity: Entity, at_us: TimeUs) -> tuple[str, str] | None:
     """Return the text to copy for an entity and its description, or None if it does not exist at this moment."""
     if entity.kind == "node":
-        return name_node(simulation.world, entity.key), "the name of the node"
+        return name_node(simulation.world, entity.key, FULL_CELLS), "the name of the node"
     page = build_page(simulation, holders, entity, at_us)
     return page.copy if isinstance(page, Page) else None
 

@@ -23,12 +23,12 @@ from chain.units import TimeUs
 from chain.wallet.address import encode_address
 
 _PUBLIC: Final = (
-    Column("height", 6, "right"),
+    Column("height", 6, "right", kind="integer"),
     Column("hash", 9),
-    Column("holds", 16, is_flexible=True),
-    Column("when", 9, "right"),
+    Column("holds", 16, is_flexible=True, kind="sentence"),
+    Column("when", 9, "right", kind="quantity"),
     Column("by", 4),
-    Column("tx", 3, "right"),
+    Column("tx", 3, "right", kind="quantity"),
 )
 
 
@@ -82,7 +82,7 @@ def _build_fields(anchoring: Anchoring, public: World, at_us: TimeUs, count: int
     waiting = len(anchoring.get_sent(at_us)) - count
     return (
         NamedValue("protocol", "protocol", consensus.name, "strong", note=f"{plural(public.node_count, 'node')}"),
-        NamedValue("head", "head", f"#{head.height} {shorten_hash(head.hash)}", "strong"),
+        NamedValue("head", "head", f"#{head.height} {shorten_hash(head.hash)}", "strong", whole=head.hash.hex()),
         NamedValue("final", "final", f"#{final.height}", "final", note=f"{consensus.rules.finality.value} finality"),
         NamedValue("anchors", "anchors", format_count(count), "accent", note=f"{waiting} pending"),
         NamedValue("every", "one every", plural(anchoring.every, "private block")),

@@ -8,7 +8,7 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from app.base.models import Cell, Column, Explanation, Table
+from app.base.models import Cell, CellKind, Column, Explanation, Table
 from chain.contracts.ethereum_transaction import FIELDS, EthereumEnvelope
 from chain.contracts.rlp import decode_rlp, encode_rlp
 from chain.encoding import encode
@@ -27,6 +27,7 @@ class ByteRange(NamedTuple):
     """Path of the field: ``transaction.action.amount``."""
     value: str
     meaning: str
+    kind: CellKind
 
 
 _MEANINGS: Final = {
@@ -100,12 +101,16 @@ def _add_envelope(parts: list[ByteRange], envelope: EthereumEnvelope, raw: bytes
             shown = "none"
         else:
             shown = str(value)
-        _add(parts, item, name, f"{len(value)} items" if isinstance(value, tuple) else shown)
+        if isinstance(value, tuple):
+            _add(parts, item, name, f"{len(value)} items")
+        else:
+            _add(parts, item, name, shown, _get_cell_kind(value))
 
 
-def _add(parts: list[ByteRange], data: bytes, name: str, value: str) -> None:
+def _add(parts: list[ByteRange], data: bytes, name: str, value: str, kind: CellKind = "sentence") -> None:
     start = parts[-1].start + len(parts[-1].data) if parts else 0
-    parts.append(ByteRange(start, data, name, value, _MEANINGS.get(name.rpartition(".")[2], "")))
+    meaning = _MEANINGS.get(name.rpartition(".")[2], "")
+    parts.append(ByteRange(start, data, name, value, meaning, kind))
 
 
 def _add_struct(parts: list[ByteRange], value: msgspec.Struct, way: str) -> None:
@@ -128,7 +133,11 @@ def _add_value(parts: list[ByteRange], value: Any, way: str) -> None:
             _add_value(parts, item, f"{way}.{index}")
     else:
         shown = value.hex() if isinstance(value, bytes) else str(value)
-        _add(parts, encode(value), way, shown)
+        _add(parts, encode(value), way, shown, _get_cell_kind(value))
+
+
+def _get_cell_kind(value: object) -> CellKind:
+    return "integer" if isinstance(value, int) else "text"
 
 
 def _encode_head(count: int) -> bytes:
@@ -137,7 +146,7 @@ def _encode_head(count: int) -> bytes:
 
 
 COLUMNS: Final = (
-    Column("at", 4, "right"),
+    Column("at", 4, "right", kind="sentence"),
     Column("bytes", 32),
     Column("field", 16, is_flexible=True),
     Column("value", 12, is_flexible=True),
@@ -153,7 +162,7 @@ def build_part_row(part: ByteRange, start: int) -> tuple[Cell, ...]:
     """Return the cells of a row, for COLUMNS. Only the first row of a part shows its name."""
     data = Cell(part.data[start : start + BYTES_SHOWN].hex())
     name, value = ("", "") if start else (part.name, part.value)
-    return Cell(f"{part.start + start:x}", "muted"), data, Cell(name, "accent"), Cell(value, "muted")
+    return Cell(f"{part.start + start:x}", "muted"), data, Cell(name, "accent"), Cell(value, "muted", part.kind)
 
 
 def explain_part(part: ByteRange) -> Explanation:

@@ -53,7 +53,7 @@ COLUMNS: Final = (
     Column("", 2),
     Column("what", 11),
     Column("name", 22, is_flexible=True),
-    Column("", 20, is_flexible=True),
+    Column("", 20, is_flexible=True, kind="sentence"),
 )
 
 
@@ -114,10 +114,11 @@ def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
 
 def build_row(result: SearchResult) -> tuple[Cell, ...]:
     """Return the cells of a result for COLUMNS."""
+    is_named = result.entity.kind in ("address", "transaction", "node")
     return (
         Cell(result.mark, result.tone),
         Cell(result.entity.kind, "muted"),
-        Cell(result.title, "strong"),
+        Cell(result.title, "strong", "text" if is_named else "sentence"),
         Cell(result.note),
     )
 

@@ -24,12 +24,12 @@ from chain.units import TimeUs
 
 _STALE: Final = (
     Column("", 1),
-    Column("height", 9, "right"),
+    Column("height", 9, "right", kind="integer"),
     Column("hash", 9),
     Column("made by", 8),
-    Column("when", 13, "right"),
-    Column("tx", 4, "right"),
-    Column("state", 14, is_flexible=True),
+    Column("when", 13, "right", kind="quantity"),
+    Column("tx", 4, "right", kind="quantity"),
+    Column("state", 14, is_flexible=True, kind="sentence"),
 )
 
 

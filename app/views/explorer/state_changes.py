@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from app.base.entities import Entity
 from app.base.formatting import format_amount, format_coins
-from app.base.models import Cell, Column, Table, Tone
+from app.base.models import Cell, CellKind, Column, Table, Tone
 from app.run.address_holders import Holders
 from app.run.cache import per_world
 from chain.consensus.block_tree import BlockRecord
@@ -86,10 +86,10 @@ def _describe_word(word: bytes | None) -> str:
 
 _COLUMNS: Final = (
     Column("account", 9, is_flexible=True),
-    Column("what", 8),
-    Column("before", 13, "right", is_flexible=True),
-    Column("after", 13, "right", is_flexible=True),
-    Column("change", 12, "right"),
+    Column("what", 8, kind="sentence"),
+    Column("before", 13, "right", is_flexible=True, kind="integer"),
+    Column("after", 13, "right", is_flexible=True, kind="integer"),
+    Column("change", 12, "right", kind="quantity"),
 )
 
 
@@ -112,11 +112,12 @@ def build_changes_table(world: World, holders: Holders, record: BlockRecord, pos
             tone = "good" if change.delta > 0 else "warning"
             sign = "+" if change.delta > 0 else "−"
             delta = sign + format_coins(abs(change.delta), world.setup.ledger, 4)
+        kind: CellKind | None = "quantity" if change.what in ("balance", "code") else None
         return (
             Cell("nobody" if change.what == "burned" else holders.describe(change.address), "accent"),
             Cell(change.what),
-            Cell(change.before, "muted"),
-            Cell(change.after),
+            Cell(change.before, "muted", kind),
+            Cell(change.after, kind=kind),
             Cell(delta, tone),
         )
 

@@ -132,9 +132,10 @@ def build_fields(copy: StoredCopy, holders: Holders, payment: Hash | None = None
     for index, signed in enumerate(block.transactions[:MAX_TRANSACTIONS]):
         was = get_parts(signed if signed in original.transactions else original.transactions[index])
         for key, value in get_parts(signed).items():
-            shown = holders.describe_long(value) if key == "recipient" else clean(_show_part(copy, key, value), 80)
+            shown = holders.describe_long(value) if key == "recipient" else _show_part(copy, key, value)
             label = f"{index + 1}. {_NAMES.get(key, key)}"
-            fields.append(_build_field(f"{key}-{index}", label, shown or "–", is_changed=was.get(key) != value))
+            field = _build_field(f"{key}-{index}", label, shown or "–", is_changed=was.get(key) != value)
+            fields.append(field._replace(whole=_show_part(copy, key, value)))
     amount = f"amount-{find_payment(copy, payment)}"
     return tuple(sorted(fields, key=lambda field: field.key != amount))
 

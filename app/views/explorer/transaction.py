@@ -101,7 +101,7 @@ def _build_fields(
     entity = Entity("transaction", record.id)
     fields = [NamedValue("state", "status", str(status), status.tone, has_why=True, entity=entity)]
     if record.id in holders.notes:
-        fields.append(NamedValue("label", "your label", clean(holders.notes[record.id], 120), "accent"))
+        fields.append(NamedValue("label", "your label", holders.notes[record.id], "accent"))
     view = status.view
     if view.block is not None:
         value = f"#{number_block(view, view.block)} {shorten_hash(view.block.hash)}"
@@ -189,7 +189,9 @@ def build_signed_fields(holders: Holders, signed: SignedTransaction, *, is_paid:
     phrase = describe_action(action, holders)
     payments = action.get_payments()
     kind = None if signed.envelope is None else signed.envelope.type
-    memo = payments[0].memo if len(payments) == 1 else phrase.note
+    in_full = describe_action(action, holders.in_full())
+    memo = payments[0].memo if len(payments) == 1 else in_full.note
+    shown_memo = clean(memo, 256) if len(payments) == 1 else phrase.note
     earlier = f"after {plural(transaction.nonce, 'earlier one')}" if transaction.nonce else "the account's first"
 
     def name_holder(key: str, label: str, address: Address, note: str = "") -> NamedValue:
@@ -210,11 +212,18 @@ def build_signed_fields(holders: Holders, signed: SignedTransaction, *, is_paid:
     return [
         NamedValue("id", "hash", prefix + signed.id.hex(), "strong"),
         *type_fields,
-        NamedValue("action", "does", f"{phrase.verb} {phrase.object}", "strong", note=type(action).__name__.lower()),
+        NamedValue(
+            key="action",
+            label="does",
+            value=f"{phrase.verb} {phrase.object}",
+            tone="strong",
+            note=type(action).__name__.lower(),
+            whole=f"{in_full.verb} {in_full.object}",
+        ),
         name_holder("from", "from", signed.sender),
         *(name_holder(*other) for other in others),
         amount,
-        NamedValue("memo", "memo", clean(memo, 256) or "–", "text" if memo else "muted"),
+        NamedValue("memo", "memo", shown_memo or "–", "text" if memo else "muted", whole=memo),
         NamedValue("nonce", "nonce", str(transaction.nonce), note=earlier, why=_explain_nonce(signed)),
         _build_signature_field(signed),
         NamedValue("size", "size", format_bytes(signed.size_bytes)),

@@ -146,10 +146,10 @@ def count_fitting(room_cells: int) -> int:
 def build_board(scores: Sequence[Score], first: int, room_cells: int) -> Table[Measure]:
     """Return the scoreboard, with one row per measure and as many protocols as fit, from ``first`` on."""
     shown = scores[first : first + count_fitting(room_cells)]
-    columns = [Column(name_protocol(score["protocol"]), SCORE_CELLS, "right") for score in shown]
+    columns = [Column(name_protocol(score["protocol"]), SCORE_CELLS, "right", kind="quantity") for score in shown]
     return Table(
         "",
-        (Column("", LABEL_CELLS), *columns),
+        (Column("", LABEL_CELLS, kind="sentence"), *columns),
         MEASURES if scores else (),
         lambda measure: build_row(measure, scores, shown),
         empty=(

@@ -62,11 +62,11 @@ def quote(mempool: Mempool, tip: int, interval_us: int) -> Quote:
 
 
 _LADDER_COLUMNS: Final = (
-    Column("tip", 5, "right", is_cost=True),
-    Column("fee", 8, "right", is_cost=True),
-    Column("ahead", 5, "right"),
-    Column("block", 5),
-    Column("≈ wait", 8, "right", is_flexible=True),
+    Column("tip", 5, "right", kind="cost"),
+    Column("fee", 8, "right", kind="cost"),
+    Column("ahead", 5, "right", kind="quantity"),
+    Column("block", 5, kind="quantity"),
+    Column("≈ wait", 8, "right", is_flexible=True, kind="quantity"),
 )
 
 

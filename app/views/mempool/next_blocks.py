@@ -25,13 +25,13 @@ def project_blocks(mempool: Mempool) -> tuple[Filling, ...]:
 
 
 _COLUMNS: Final = (
-    Column("", 3),
-    Column("tip/gas", 7, "right", is_cost=True),
+    Column("", 3, kind="sentence"),
+    Column("tip/gas", 7, "right", kind="cost"),
     Column("id", 9),
     Column("from", 9, is_flexible=True),
     Column("to", 9, is_flexible=True),
-    Column(f"amount {COIN_SYMBOL}", 10, "right"),
-    Column("waiting", 11, "right"),
+    Column(f"amount {COIN_SYMBOL}", 10, "right", kind="quantity"),
+    Column("waiting", 11, "right", kind="quantity"),
 )
 
 

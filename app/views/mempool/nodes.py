@@ -88,10 +88,10 @@ def _compute_waiting(
 
 _COLUMNS: Final = (
     Column("node", 5),
-    Column("head", 9, is_flexible=True),
-    Column("pending", 7, "right"),
-    Column("missing", 7, "right"),
-    Column("extra", 5, "right"),
+    Column("head", 9, is_flexible=True, kind="sentence"),
+    Column("pending", 7, "right", kind="quantity"),
+    Column("missing", 7, "right", kind="quantity"),
+    Column("extra", 5, "right", kind="quantity"),
 )
 
 

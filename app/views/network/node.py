@@ -268,9 +268,9 @@ _CLOSED_GLYPHS: Final = {"cut": "✕", "offline": "○", "closed": "✕", "held"
 _PEER_COLUMNS: Final = (
     Column("peer", 5),
     Column("place", 11, is_flexible=True),
-    Column("latency", 8, "right"),
-    Column("head", 6, "right"),
-    Column("state", 9),
+    Column("latency", 8, "right", kind="quantity"),
+    Column("head", 6, "right", kind="integer"),
+    Column("state", 9, kind="sentence"),
 )
 
 
@@ -307,11 +307,11 @@ def build_peers_table(simulation: Simulation, node: int, at_us: TimeUs) -> Table
 # Its mempool -----------------------------------------------------------------------------------------------------
 
 _MEMPOOL_COLUMNS: Final = (
-    Column("#", 3, "right"),
+    Column("#", 3, "right", kind="quantity"),
     Column("tx", 9),
-    Column("amount", 9, "right", is_flexible=True),
-    Column("tip/gas", 7, "right", is_cost=True),
-    Column("state", 8),
+    Column("amount", 9, "right", is_flexible=True, kind="quantity"),
+    Column("tip/gas", 7, "right", kind="cost"),
+    Column("state", 8, kind="sentence"),
 )
 
 

@@ -123,10 +123,10 @@ def build_reading_field(world: World, node: int, at_us: TimeUs) -> NamedValue | 
 # Refusals --------------------------------------------------------------------------------------------------------
 
 _REFUSAL_COLUMNS: Final = (
-    Column("time", 12),
+    Column("time", 12, kind="quantity"),
     Column("node", 4),
     Column("rule", 14),
-    Column("why", 20, is_flexible=True),
+    Column("why", 20, is_flexible=True, kind="sentence"),
 )
 
 
@@ -155,7 +155,7 @@ def explain_refusal(record: Record) -> Explanation:
 _PAYLOAD_COLUMNS: Final = (
     Column("commitment", 10),
     Column("from", 4),
-    Column("may read", 15),
+    Column("may read", 15, kind="sentence"),
     Column("content", 16, is_flexible=True),
 )
 
@@ -201,11 +201,11 @@ def explain_payload(world: World, commitment: Hash, node: int, at_us: TimeUs) ->
 
 
 _ANCHOR_COLUMNS: Final = (
-    Column("private", 8, "right"),
-    Column("block", 9),
-    Column("public", 8, "right"),
-    Column("conf.", 5, "right"),
-    Column("state", 12, is_flexible=True),
+    Column("private", 8, "right", kind="integer"),
+    Column("block", 9, kind="sentence"),
+    Column("public", 8, "right", kind="integer"),
+    Column("conf.", 5, "right", kind="quantity"),
+    Column("state", 12, is_flexible=True, kind="sentence"),
 )
 
 

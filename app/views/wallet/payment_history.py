@@ -48,8 +48,8 @@ from chain.wallet.address import encode_address, encode_ethereum_address
 
 ACCOUNT_COLUMNS: Final = (
     Column("account", 8, is_flexible=True),
-    Column("coins", 12, "right"),
-    Column("pending", 9, "right"),
+    Column("coins", 12, "right", kind="quantity"),
+    Column("pending", 9, "right", kind="quantity"),
 )
 CONTACT_COLUMNS: Final = (Column("name", 8, is_flexible=True), Column("address", 15))
 

@@ -55,7 +55,10 @@ LINKS: Final = ("run.switch", "go.access", "run.new")
 """Related commands, each with a button."""
 DIAGRAM_KEY: Final = "d"
 DIAGRAM_HELP: Final = "Step through the messages between the nodes"
-EVENT_COLUMNS: Final = (Column("when", 8), Column("what happened", 20, is_flexible=True))
+EVENT_COLUMNS: Final = (
+    Column("when", 8, kind="quantity"),
+    Column("what happened", 20, is_flexible=True, kind="sentence"),
+)
 
 
 def open_consensus(app: Program) -> None:

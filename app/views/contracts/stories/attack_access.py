@@ -51,7 +51,7 @@ def build_story(reader: ContractReader) -> Story:
         owner = reader.read(purse, "owner")
         coins = reader.get_coins(purse)
         tone: Tone = "good" if owner == reader.get_address(0) else "bad"
-        fields.append(NamedValue(f"{purse}-owner", f"{name} of", reader.name(owner), tone))
+        fields.append(reader.build_holder_field(f"{purse}-owner", f"{name} of", owner, tone))
         fields.append(NamedValue(f"{purse}-coins", "holds", reader.coins(coins, 2)))
         lines.append(build_series(name, reader.add_up(reader.list_amounts(purse, Received=1, Paid=-1), coins)))
     fields.append(NamedValue("refused", "refused calls", format_count(len(reader.list_failures("safe_purse")))))

@@ -51,9 +51,10 @@ def build_story(reader: ContractReader) -> Story:
             fields.append(NamedValue(label, name, "open", "muted", note=f"{PRIZE_COINS} CR"))
             continue
         tone: Tone = "good" if solved.values["solver"] == reader.get_address(SOLVER) else "bad"
-        who = reader.name(solved.values["solver"])
         answer = solved.values["answer"]
-        fields.append(NamedValue(label, f"{name} won by", who, tone, note=f"“{answer}”"))
+        fields.append(
+            reader.build_holder_field(label, f"{name} won by", solved.values["solver"], tone, note=f"“{answer}”")
+        )
         orders.append(_draw_order(reader, solved))
     lines = [line for order in orders[-2:] for line in order][:MAX_LINES]
     return build_attack_story(reader, HEADLINES, fields, drawing=lines)

@@ -8,6 +8,8 @@ from typing import Final
 from app.base.formatting import plural
 from app.base.models import Line, NamedValue, Tone
 from app.base.text import fit
+from app.run.address_fields import build_phrase_field
+from app.run.address_holders import Holders
 from app.views.contracts.picture import draw_bar
 from app.views.contracts.reader import Chart, ContractReader, EmittedEvent, Milestone, Story, build_stairs
 from chain.units import COIN, SECOND
@@ -93,13 +95,16 @@ def _build_open_fields(reader: ContractReader, events: list[EmittedEvent]) -> tu
         return (NamedValue("open", "open auction", "no auction yet", "muted"),)
     started = events[0].values
     bids = [event.values for event in events if event.name == "Bid"]
-    leader = f"{reader.name(bids[-1]['bidder'])}, {reader.coins(bids[-1]['amount'])}" if bids else "no bids yet"
+
+    def describe_leader(holders: Holders) -> str:
+        return f"{holders.describe(bids[-1]['bidder'])}, {reader.coins(bids[-1]['amount'])}" if bids else "no bids yet"
+
     is_sold = events[-1].name == "Settled"
     left = "sold" if is_sold else reader.format_left((bids or [started])[-1]["end_s"], "to be settled")
     owed = sum(reader.read("auction", "owed", signer.address) for signer in reader.application.signers)
     return (
         NamedValue("open", "open auction", _get_text(reader, started["deed"]), "strong"),
-        NamedValue("leader", "leads", leader, "accent", note=f"{len(bids)} bids"),
+        build_phrase_field("leader", "leads", describe_leader, reader.holders, "accent", note=f"{len(bids)} bids"),
         NamedValue(
             "least",
             "next bid",

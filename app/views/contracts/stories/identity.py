@@ -3,15 +3,18 @@
 Presentations happen off-chain, so they are read from the application's memory.
 """
 
+from functools import partial
 from typing import Final
 
 from app.base.formatting import format_clock, format_count, format_span, plural, shorten_hash
 from app.base.models import Line, NamedValue, Tone
 from app.base.text import cut, fit
+from app.run.address_fields import build_phrase_field
+from app.run.address_holders import Holders
 from app.views.contracts.picture import Picture
 from app.views.contracts.reader import ContractReader, Story
 from chain.economy.applications.identity import KINDS, OFFICES, QUESTIONS, READERS, Identity, Shown
-from chain.units import SECOND
+from chain.units import SECOND, Address
 
 OPENING: Final = "The university is deploying the identity and credential registries."
 CAVEAT: Final = "The chain shows who issued a claim. It can't know whether the claim is true."
@@ -44,10 +47,11 @@ def build_story(reader: ContractReader) -> Story:
     latest_by_identity = {event.values["identity"]: event for event in events}
     asked = [event.values for event in latest_by_identity.values() if event.name == "RecoveryAsked"]
     recovery_fields = [
-        NamedValue(
+        build_phrase_field(
             f"control-{index}",
             "control asked",
-            f"{reader.name(request['controller'])} for {reader.name(request['identity'])}",
+            partial(_describe_recovery, request["controller"], request["identity"]),
+            reader.holders,
             "warning",
             note=f"in {format_span(max(0, request['ready_s'] * SECOND - reader.time_us))}",
         )
@@ -162,3 +166,7 @@ def _build_row(application: Identity, showing: Shown) -> Line:
     at = format_clock(showing.time_s * SECOND).removesuffix(".000")
     who = f"{application.get_person_name(showing.paper.person)} → {READERS[showing.reader]}"
     return (f" {at}  {fit(who, 17)}{fit(claims, 27)} ", "muted"), _judge(showing)
+
+
+def _describe_recovery(controller: Address, identity: Address, holders: Holders) -> str:
+    return f"{holders.describe(controller)} for {holders.describe(identity)}"

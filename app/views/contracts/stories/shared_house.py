@@ -25,10 +25,11 @@ SENTENCES: Final = {
 def build_story(reader: ContractReader) -> Story:
     if not reader.is_deployed("deed") or not reader.read("deed", "totalSupply"):
         return Story("The land registry opens and issues the deed to a house as an NFT.")
-    owner = reader.name(reader.read("deed", "ownerOf", HOUSE))
+    owner = reader.read("deed", "ownerOf", HOUSE)
     house = reader.read("deed", "tokenURI", HOUSE)
     if not reader.is_deployed("fraction") or not reader.read("fraction", "totalSupply"):
-        return Story(f"The {owner} owns a whole house and is about to divide it into {format_count(SHARES)} shares.")
+        name = reader.name(owner)
+        return Story(f"The {name} owns a whole house and is about to divide it into {format_count(SHARES)} shares.")
     total, paid, waiting = (reader.read("fraction", f"rent_{kind}") for kind in ("total", "paid", "waiting"))
     owners = [(who, count, reader.read("fraction", "claimable", who)) for who, count in reader.list_owners("fraction")]
     claimable = sum(due for _, _, due in owners)
@@ -52,7 +53,7 @@ def build_story(reader: ContractReader) -> Story:
     ]
     fields = (
         NamedValue("house", "the house", house, "strong", note="deed 1"),
-        NamedValue("owner", "owned by", owner, note=plural(SHARES, "share")),
+        reader.build_holder_field("owner", "owned by", owner, note=plural(SHARES, "share")),
         NamedValue(
             "rent", "rent paid", reader.coins(total), note=f"{len(reader.list_events('fraction', 'RentPaid'))} ×"
         ),

@@ -5,6 +5,7 @@ from typing import Final
 
 from btclib import var_int
 
+from app.base.models import CellKind
 from app.views.explorer.inspector.blocks import RealBlock
 from app.views.explorer.inspector.ethereum import RealEthereumTransaction
 from app.views.explorer.inspector.reading import Specimen
@@ -40,13 +41,14 @@ class _Parts:
         self._end = 0
         self.parts: list[ByteRange] = []
 
-    def add(self, size: int, name: str, value: object = "", owner: str = "") -> None:
-        """Add the next bytes, if there are any."""
+    def add(self, size: int, name: str, value: object = "", owner: str = "", kind: CellKind = "text") -> None:
+        """Add the next bytes, if there are any. ``kind`` is that of a value which is no integer."""
         data = self._raw[self._end : self._end + size]
         if data:
-            self.parts.append(
-                ByteRange(self._end, data, f"{owner} {name}".strip(), str(value), _MEANINGS.get(name, ""))
-            )
+            path = f"{owner} {name}".strip()
+            kind = "integer" if isinstance(value, int) else kind
+            meaning = _MEANINGS.get(name, "")
+            self.parts.append(ByteRange(self._end, data, name=path, value=str(value), meaning=meaning, kind=kind))
         self._end += size
 
     def add_count(self, items: Sequence[object], owner: str, name: str = "count") -> None:
@@ -76,7 +78,7 @@ def _add_header(parts: _Parts, block: RealBlock) -> None:
     parts.add(4, "version", f"{header.version:#x}")
     parts.add(32, "previous block", header.previous_block_hash.hex())
     parts.add(32, "Merkle root", header.merkle_root.hex())
-    parts.add(4, "time", f"{header.time:%Y-%m-%d %H:%M:%S}")
+    parts.add(4, "time", f"{header.time:%Y-%m-%d %H:%M:%S}", kind="sentence")
     parts.add(4, "bits", header.bits.hex())
     parts.add(4, "nonce", header.nonce)
     parts.add_count(block.block.transactions, "transaction")
@@ -95,7 +97,7 @@ def _add_transaction(parts: _Parts, payment: RealTransaction) -> None:
         parts.add(4, "sequence", f"{spending.sequence:#x}", owner)
     parts.add_count(transaction.vout, "output")
     for index, output in enumerate(transaction.vout):
-        parts.add(8, "amount", format_bitcoin(output.value), f"output {index}")
+        parts.add(8, "amount", format_bitcoin(output.value), f"output {index}", "quantity")
         parts.add_sized(output.script_pub_key.script, "script", f"output {index}")
     for index, spending in enumerate(transaction.vin if transaction.is_segwit else ()):
         parts.add_count(spending.script_witness.stack, f"witness {index}")
@@ -121,6 +123,5 @@ def _add_ethereum(parts: _Parts, payment: RealEthereumTransaction) -> None:
     parts.add(type_bytes, "type", payment.type)
     parts.add(len(payment.raw) - type_bytes - sum(sizes.values()), "length", sum(sizes.values()))
     for name, size in sizes.items():
-        parts.add(
-            size, name.replace("_", " ") if name != "nonce" else "account nonce", describe_ethereum_item(payment, name)
-        )
+        label = name.replace("_", " ") if name != "nonce" else "account nonce"
+        parts.add(size, label, describe_ethereum_item(payment, name), kind="integer")

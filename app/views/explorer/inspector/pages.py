@@ -185,7 +185,7 @@ def _build_review(review: Preview, width: int) -> Table[Cell]:
     cells = [*map(Cell, review.effects)]
     cells += [Cell(text, "warning") for warning in review.warnings for text in (warning.text, *warning.details)]
     lines = [Cell(line, cell.tone) for cell in cells for line in wrap(cell.text, width)]
-    return Table("Review", (Column(REVIEW, 20, is_flexible=True),), lines, lambda line: (line,))
+    return Table("Review", (Column(REVIEW, 20, is_flexible=True, kind="sentence"),), lines, lambda line: (line,))
 
 
 def _build_bytes(specimen: Specimen) -> Table[Any]:
@@ -195,7 +195,7 @@ def _build_bytes(specimen: Specimen) -> Table[Any]:
 
 def _build_field(specimen: Specimen, label: str, value: str) -> NamedValue:
     zeros = count_zeros(value) if isinstance(specimen, RealBlock) and label in ("hash", "target") else 0
-    return NamedValue(label, label, value[:200], zeros=zeros, why=Explanation(label, text=value[:600]))
+    return NamedValue(label, label, value[:200], zeros=zeros, why=Explanation(label, text=value[:600]), whole=value)
 
 
 class _CheckRow(NamedTuple):
@@ -215,7 +215,7 @@ def _build_checks(checks: Sequence[DataCheck], width: int) -> Table[_CheckRow]:
             label = Cell(""), Cell("")
     return Table(
         "Checks",
-        (Column("", 1), Column("check", 18), Column("", 20, is_flexible=True)),
+        (Column("", 1), Column("check", 18), Column("", 20, is_flexible=True, kind="sentence")),
         rows,
         lambda row: row.cells,
         explain=lambda row: Explanation(f"{row.check.name}: {row.check.finding}", text=row.check.text),
@@ -241,9 +241,9 @@ def _build_transactions(block: RealBlock) -> Table[RealTransaction]:
 
     columns = (
         Column("ID", 10, is_flexible=True),
-        Column("in → out", 9),
-        Column("pays", 17, "right"),
-        Column("fee", 14, "right", is_cost=True),
+        Column("in → out", 9, kind="sentence"),
+        Column("pays", 17, "right", kind="quantity"),
+        Column("fee", 14, "right", kind="cost"),
     )
     return Table("Transactions", columns, block.transactions, build_row, build_entity)
 
@@ -255,7 +255,10 @@ def _build_tree(block: RealBlock) -> Table[list[bytes]]:
         return Cell(format_count(len(level)), "muted"), Cell(hashes + (" …" if len(level) > MAX_LEVEL_HASHES else ""))
 
     text = "Each hash is the double SHA-256 of the two below it. The root is at the top, and the IDs are at the bottom."
-    columns = (Column("hashes", 6, "right"), Column("from the root down to the transactions", 20, is_flexible=True))
+    columns = (
+        Column("hashes", 6, "right", kind="quantity"),
+        Column("from the root down to the transactions", 20, is_flexible=True),
+    )
     return Table(
         MERKLE_TREE, columns, block.tree[::-1], build_row, explain=lambda _: Explanation(MERKLE_TREE, text=text)
     )
@@ -326,7 +329,12 @@ def _build_flow(payment: RealTransaction) -> Table[_FlowRow]:
     rows[-1] = rows[-1]._replace(joint=rows[-1].joint.replace("├", "╰"))
     return Table(
         f"{plural(len(payment.spent), 'input')} → {plural(len(payment.transaction.vout), 'output')}",
-        (Column("", 10), Column("amount", 15, "right"), Column("lock", 8), Column("", 12, is_flexible=True)),
+        (
+            Column("", 10),
+            Column("amount", 15, "right", kind="quantity"),
+            Column("lock", 8),
+            Column("", 12, is_flexible=True, kind="sentence"),
+        ),
         rows,
         lambda row: (Cell(row.joint, "muted"), row.amount, Cell(row.lock, "muted"), row.party),
         lambda row: None if row.input is None else build_entity(payment, row.input),

@@ -109,7 +109,11 @@ async def test_a_click_can_come_before_the_first_paint(stage) -> None:
 
 
 async def test_numbers_are_rounded_and_a_hash_gives_way_to_them(stage) -> None:
-    columns = Column("id", 9, is_spare=True), Column("CR", 7, "right"), Column("fee", 8, "right", is_cost=True)
+    columns = (
+        Column("id", 9, is_spare=True),
+        Column("CR", 7, "right", kind="quantity"),
+        Column("fee", 8, "right", kind="cost"),
+    )
     app = stage(VirtualTable(columns, 1, lambda _: ("0014…6234", "1 234.56789", "0.001412")))
     async with app.run_test(size=(28, 4)) as pilot:
         assert app.get_lines()[1] == " 0014…6234  1 234.5  0.0015"

@@ -4,7 +4,7 @@ from bisect import bisect_right
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-from app.base.formatting import join_names, name_node, name_nodes, plural, shorten_hash
+from app.base.formatting import FULL_CELLS, join_names, name_node, name_nodes, plural, shorten_hash
 from app.base.models import NamedValue
 from app.figures.flows import Flow, FlowsFigure, Holder, Slot
 from app.run.blocks.index import get_index
@@ -112,11 +112,11 @@ def _count_rights(world: World, node: int, at_us: TimeUs) -> int:
 def build_fields(world: World, at_us: TimeUs) -> tuple[NamedValue, ...]:
     """Return the nodes by their rights, and the numbers of confidential texts and refusals."""
     rights = [_count_rights(world, node, at_us) for node in range(world.node_count)]
-    circles = [
-        NamedValue(name, name, name_nodes(world, (node for node, has in enumerate(rights) if has == count)), note=note)
-        for count, (name, note) in enumerate(CIRCLES)
-        if count in rights
-    ]
+    circles = []
+    for count, (name, note) in enumerate(CIRCLES):
+        if nodes := [node for node, has in enumerate(rights) if has == count]:
+            whole = name_nodes(world, nodes, FULL_CELLS)
+            circles.append(NamedValue(name, name, name_nodes(world, nodes), note=note, whole=whole))
     shared = plural(len(_list_shared(world, at_us)), "message")
     refused = len(_list_refusals(world, at_us))
     fields = [*reversed(circles), NamedValue("shared", "confidential", shared, note="kept off the chain")]
