@@ -30,9 +30,9 @@ def list_assets(world: World, balance: Balance, holdings: Sequence[Holding]) -> 
     ledger = world.setup.ledger
     under_way = balance.incoming + balance.returning - round_up(balance.held, ledger)
     change = f"{format_signed(under_way, ledger, SHOWN_DECIMALS)} on its way" if under_way else ""
-    coins = build_asset(
-        "coins", COIN_SYMBOL, balance.confirmed, ledger.decimals, shown_decimals=SHOWN_DECIMALS, change=change
-    )
+    is_tiny = balance.confirmed < 10 ** (ledger.decimals - SHOWN_DECIMALS)
+    shown = ledger.decimals if is_tiny else SHOWN_DECIMALS
+    coins = build_asset("coins", COIN_SYMBOL, balance.confirmed, ledger.decimals, shown_decimals=shown, change=change)
     return coins, *map(_build_token_asset, holdings)
 
 
