@@ -1,11 +1,11 @@
-"""Says which allowances and tokens a call lacks, and which calls provide them, as they are typed into the form."""
+"""Says which approvals and tokens a call lacks, and which calls provide them, as they are typed into the form."""
 
 from contextlib import suppress
 
 from app.base.formatting import format_coins
 from app.run.address_holders import Holders
 from app.run.contracts.failures import describe_failure
-from app.run.contracts.shortfalls import Approve, Need, Shortfall, Wrap
+from app.run.contracts.shortfalls import ApproveDeed, DeedNeed, Need, Remedy, Shortfall, Wrap
 from app.run.contracts.values import parse_value
 from app.run.payments.tokens import Token
 from chain.contracts.abi import Abi
@@ -27,9 +27,9 @@ def advise_on_shortfall(shortfall: Shortfall, holders: Holders) -> list[str]:
     """Return what the sender can do, a line for each step."""
     wrapped = {remedy.token for remedy in shortfall.remedies if isinstance(remedy, Wrap)}
     steps = [
-        f"get {need.token.write(need.amount - need.balance)} more, or use a smaller amount."
+        _advise_on_balance(need, shortfall)
         for need in shortfall.needs
-        if need.owner == shortfall.sender and need.lacks_tokens and need.token not in wrapped
+        if isinstance(need, Need) and need.owner == shortfall.sender and need.lacks_tokens and need.token not in wrapped
     ]
     steps += [_describe_remedy(remedy, holders) for remedy in shortfall.remedies]
     if not steps:
@@ -40,11 +40,23 @@ def advise_on_shortfall(shortfall: Shortfall, holders: Holders) -> list[str]:
     return ["What to do:", *(f"{number}. {step[0].upper()}{step[1:]}" for number, step in enumerate(steps, 1)), *again]
 
 
-def _explain_need(need: Need, sender: Address, holders: Holders) -> str:
+def _advise_on_balance(need: Need, shortfall: Shortfall) -> str:
+    can_be_smaller = need.balance > 0 and need.amount in shortfall.arguments
+    alternative = ", or use a smaller amount" if can_be_smaller else ""
+    return f"get {need.token.write(need.amount - need.balance)} more{alternative}."
+
+
+def _explain_need(need: Need | DeedNeed, sender: Address, holders: Holders) -> str:
     token = need.token
     is_own = need.owner == sender
     owner = "you" if is_own else holders.describe(need.owner)
     spender = "you" if need.spender == sender else holders.describe(need.spender)
+    if isinstance(need, DeedNeed):
+        takes = f"The call takes {token.unit} #{need.number} from {owner}"
+        if need.holder != need.owner:
+            return f"{takes}, but it belongs to {'you' if need.holder == sender else holders.describe(need.holder)}."
+        sentence = f"{takes}, but there is no approval for {spender}."
+        return sentence if is_own else f"{sentence} Only {owner} can approve that."
     lacks = []
     if need.lacks_allowance:
         lacks.append(f"the allowance for {spender} is {_write_too_few(token, need.allowance)}")
@@ -60,16 +72,21 @@ def _write_too_few(token: Token, amount: int) -> str:
     return f"only {token.write(amount)}" if amount else token.write(amount)
 
 
-def _describe_remedy(remedy: Approve | Wrap, holders: Holders) -> str:
+def _describe_remedy(remedy: Remedy, holders: Holders) -> str:
     token = remedy.token
     contract = _name_contract(token, holders)
     if isinstance(remedy, Wrap):
         coins = format_coins(remedy.amount, holders.ledger)
         return f"on {contract}, call deposit with {coins} to get {token.write(remedy.amount)}."
+    spender = holders.describe(remedy.spender)
+    if isinstance(remedy, ApproveDeed):
+        call = f"approve({_write_address(remedy.spender, holders)}, {remedy.number})"
+        return (
+            f"on {contract}, call {call}. This lets {spender} take {token.unit} #{remedy.number} from you at any time."
+        )
     call = f"approve({_write_address(remedy.spender, holders)}, {_write_amount(token, remedy.amount, holders)})"
     if not remedy.amount:
         return f"on {contract}, call {call}, because this token changes an allowance only from zero."
-    spender = holders.describe(remedy.spender)
     return f"on {contract}, call {call}. This lets {spender} take {token.write(remedy.amount)} from you at any time."
 
 

@@ -21,6 +21,7 @@ from tests.app.run.contracts.test_failures import ALICE, BOB, deploy
 
 SHOP = """
 from ethereum.ercs import IERC20
+from ethereum.ercs import IERC721
 
 @external
 def take(first: address, second: address, owner: address, amount: uint256):
@@ -32,6 +33,15 @@ def take(first: address, second: address, owner: address, amount: uint256):
 def ignore(token: address):
     is_paid: bool = extcall IERC20(token).transferFrom(msg.sender, self, 1)
     raise "closed"
+
+@external
+def charge(token: address):
+    extcall IERC20(token).transferFrom(msg.sender, self, 120)
+
+@external
+def collect(deeds: address, owner: address, first: uint256, second: uint256):
+    extcall IERC721(deeds).transferFrom(owner, self, first)
+    extcall IERC721(deeds).transferFrom(owner, self, second)
 
 @external
 def lend(token: address, amount: uint256):
@@ -72,7 +82,13 @@ class Market:
         self.silver = self.deploy(load_artifact("token"), "Silver", "SLV", 0, 100)
         self.odd = self.deploy(compile_once(ODD_TOKEN))
         self.shop = self.deploy(compile_once(SHOP))
+        self.coin = self.deploy(load_artifact("wrapped_coin"))
+        self.deeds = self.deploy(load_artifact("deed"), "Houses", "HSE")
+        for owner in (ALICE, ALICE, BOB):
+            data = load_artifact("deed").abi.get_function("mint").encode_call((owner, "a house"))
+            assert execute_message(self.host, Context(), Message(ALICE, self.deeds, 10**6, 0, data)).success
         names = {self.gold: "gold", self.silver: "silver", self.odd: "odd", self.shop: "shop", BOB: "Bob"}
+        names |= {self.coin: "coin", self.deeds: "houses"}
         self.holders = Holders(build(read_shipped_scenario("quiet")).world, names)
 
     def deploy(self, artifact, *arguments):
@@ -81,8 +97,8 @@ class Market:
         self.host.set_account(ALICE, account._replace(nonce=account.nonce + 1))
         return address
 
-    def send(self, contract, signature, *arguments):
-        message = Message(ALICE, contract, 10**6, 0, encode_call(signature, *arguments))
+    def send(self, contract, signature, *arguments, value=0):
+        message = Message(ALICE, contract, 10**6, value, encode_call(signature, *arguments))
         assert execute_message(self.host, Context(), message).success
 
     def explain(self, signature, *arguments):
@@ -94,6 +110,9 @@ class Market:
 
     def take(self, first, second, amount, owner=ALICE):
         return self.explain("take(address,address,address,uint256)", first, second, owner, amount)
+
+    def collect(self, first, second, owner=ALICE):
+        return self.explain("collect(address,address,uint256,uint256)", self.deeds, owner, first, second)
 
     def approve(self, token, amount):
         self.send(token, "approve(address,uint256)", self.shop, amount)
@@ -125,8 +144,37 @@ def test_advises_no_approval_for_a_balance_that_is_too_small(market):
     market.approve(market.gold, 500)
     text = market.take(market.gold, market.silver, 120)
     assert "but you have only 100 GLD" in text
-    assert "get 20 GLD more" in text
+    assert "get 20 GLD more, or use a smaller amount." in text
     assert "approve" not in text
+
+
+def test_advises_no_smaller_amount_for_a_call_that_has_none(market):
+    market.approve(market.gold, 500)
+    assert market.explain("charge(address)", market.gold).endswith("What to do: get 20 GLD more.")
+
+
+def test_advises_to_deposit_only_the_coins_that_are_missing(market):
+    market.send(market.coin, "deposit()", value=3 * COIN)
+    market.approve(market.coin, 5 * COIN)
+    text = market.take(market.coin, market.gold, 5 * COIN)
+    assert "call deposit with 2 CR to get 2 WCR." in text
+
+
+def test_names_the_approval_of_each_deed_until_none_is_left(market):
+    text = market.collect(1, 2)
+    assert "The call takes HSE #1 from you, but there is no approval for shop." in text
+    assert "1. On houses, call approve(shop, 1). This lets shop take HSE #1 from you at any time." in text
+    assert "2. On houses, call approve(shop, 2)." in text
+    market.approve(market.deeds, 1)
+    assert "What to do: on houses, call approve(shop, 2)." in market.collect(1, 2)
+    market.send(market.deeds, "setApprovalForAll(address,bool)", market.shop, 1)
+    assert market.collect(1, 2) == ""
+
+
+def test_advises_no_approval_for_a_deed_that_is_not_the_senders(market):
+    assert market.collect(3, 1) == "The call takes HSE #3 from you, but it belongs to Bob."
+    assert market.collect(3, 1, owner=BOB).endswith("no approval for shop. Only Bob can approve that.")
+    assert market.collect(4, 1) == ""
 
 
 def test_does_not_miss_tokens_that_the_call_itself_provides(market):
