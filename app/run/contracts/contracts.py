@@ -15,7 +15,7 @@ from typing import Any, Final, NamedTuple
 from app.base.entities import Entity
 from app.base.formatting import format_clock, format_coins, format_count
 from app.base.models import Cell, Column, NamedValue, Table
-from app.base.text import clean, wrap
+from app.base.text import clean
 from app.run.address_fields import build_address_field
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
@@ -104,19 +104,11 @@ def read_notice(source: str) -> str:
     return " ".join(text[1].split()) if text is not None else ""
 
 
-def build_notice(source: str) -> tuple[NamedValue, ...]:
-    """Return a source's documentation for users, a line per field."""
-    notice = read_notice(source)
-    lines = enumerate(wrap(notice, NOTICE_CELLS))
-    return tuple(NamedValue(f"notice-{row}", "" if row else "what it does", line, whole=notice) for row, line in lines)
-
-
 def describe_source(source: str) -> str:
     """Return the first sentence of a source's documentation."""
     return read_notice(source).partition(". ")[0].rstrip(".")
 
 
-NOTICE_CELLS: Final = 60
 SOUGHT: Final = {
     "token": "ERC-20",
     "deed": "NFT",

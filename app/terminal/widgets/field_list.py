@@ -53,8 +53,8 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
         if not self.fields:
             canvas.put(1, 0, clip(self.empty, canvas.width - 2), "muted")
             return
-        label = min(_MAX_LABEL_CELLS, max(cell_len(clean(field.label, _MAX_LABEL_CELLS)) for field in self.fields))
-        rows = _list_rows(self.fields, cells=canvas.width - label - 4, height=canvas.height)
+        label = _measure_label_cells(self.fields)
+        rows = _list_rows(self.fields, cells=measure_value_cells(self.fields, canvas.width), height=canvas.height)
         chosen = [y for y, (index, _) in enumerate(rows) if index == self.cursor]
         for y in reversed(chosen):
             self._top = get_first_line(self._top, y, len(rows), canvas.height)
@@ -92,6 +92,16 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
     def action_copy(self) -> None:
         if self.fields:
             self.post_message(self.CopyAsked())
+
+
+def _measure_label_cells(fields: tuple[NamedValue, ...]) -> int:
+    widths = (cell_len(clean(field.label, _MAX_LABEL_CELLS)) for field in fields)
+    return min(_MAX_LABEL_CELLS, max(widths, default=0))
+
+
+def measure_value_cells(fields: tuple[NamedValue, ...], width: int) -> int:
+    """Return the cells that the labels and margins leave for the values."""
+    return width - _measure_label_cells(fields) - 4
 
 
 def _list_rows(fields: tuple[NamedValue, ...], cells: int, height: int) -> list[tuple[int, NamedValue]]:

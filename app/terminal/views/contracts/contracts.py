@@ -33,20 +33,20 @@ from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
+from app.terminal.views.contracts.about import AboutPanel
 from app.terminal.views.contracts.compiler_notes import CompilerNotes
 from app.terminal.views.contracts.desk import ContractDesk
 from app.terminal.views.contracts.form import ContractForm
 from app.terminal.views.contracts.story import StoryPanel
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind, build_key_link, build_key_links
 from app.terminal.widgets.run_memory import LASTING, OfRun
 from app.terminal.widgets.source_view import SourceView
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import Location, read_key
 from app.timeline.slides import find_slide
-from app.views.contracts.briefs import CONTRACT_BRIEFS
+from app.views.contracts.briefs import CONTRACT_BRIEFS, find_guide
 from app.views.contracts.ether import WORKSHOP, is_first_network
 from app.views.contracts.linking import explain_missing, find_libraries, list_companions
 from app.views.contracts.reader import Story
@@ -66,6 +66,7 @@ LIBRARY_KEYS: Final = (("F search ", "F"), ("n new ", "n"), ("e edit a copy", "e
 PANELS: Final = ("story", "source", "use", "calls", "events", "storage", "about")
 TABLES: Final = ("calls", "events", "storage")
 LISTS: Final = build_key_link(f"{name_key('go.panel')} contracts and library", name_key("go.panel"))
+HOW_TO_USE: Final = "how to use"
 CALL: Final = "Call a contract"
 OF_LIBRARY: Final = "library "
 """In a location's subject, it comes before the name of a contract that is not deployed."""
@@ -128,7 +129,7 @@ class ContractsView(Panels, View):
             yield ContractDesk(self.library, id="panel-use", classes="panel")
             for name in TABLES:
                 yield VirtualTable((), id=f"panel-{name}", classes="panel", empty="Not deployed in this run")
-            yield FieldList(id="panel-about", classes="panel")
+            yield AboutPanel(id="panel-about", classes="panel")
 
     def on_mount(self) -> None:
         self._chosen_name = self.library.get_names()[0]
@@ -244,11 +245,14 @@ class ContractsView(Panels, View):
         else:
             for name in TABLES:
                 self.query_one(f"#panel-{name}", VirtualTable).show(0)
-            self.query_one("#panel-about", FieldList).show(present.build_notice(artifact.source if artifact else ""))
+            notice = read_notice(artifact.source) if artifact else ""
+            guide = find_guide(artifact.runtime) if artifact else ""
+            self.query_one(AboutPanel).show_about((), {"what it does": notice, HOW_TO_USE: guide})
 
     def _show_run_panel(self, chosen: Deployed, state: State, holders: Holders) -> None:
         if self._panel == "about":
-            self.query_one("#panel-about", FieldList).show(present.build_contract_fields(chosen, state, holders))
+            properties = present.build_contract_fields(chosen, state, holders)
+            self.query_one(AboutPanel).show_about(properties, {HOW_TO_USE: find_guide(chosen.code)})
             return
         table: Table[Any]
         if self._panel == "calls":
