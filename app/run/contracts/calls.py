@@ -11,10 +11,12 @@ from app.base.formatting import format_coins, format_count
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.run.address_holders import Holders
+from app.run.contracts.call_units import CallUnits
 from app.run.contracts.contracts import ContractLibrary, get_deployed
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.failures import describe_failure, explain_failure, explain_refusal
 from app.run.contracts.notation import adapt_holders, counts_coins
+from app.run.contracts.quantities import find_counted
 from app.run.contracts.shortfall_words import advise_on_shortfall, explain_shortfall
 from app.run.contracts.shortfalls import find_shortfall
 from app.run.contracts.times import advise_on_time, postpone
@@ -127,7 +129,8 @@ def describe_call(
     data = b""
     has_coins = False
     if isinstance(action, Create):
-        artifact = library.find_creating(action.code)
+        code = action.code
+        artifact = library.find_creating(code)
         holders = adapt_holders(holders, artifact)
         rows = [CallRow("deploys", artifact.name if artifact else f"{len(action.code)} bytes of unknown code")]
         if artifact is not None:
@@ -136,6 +139,7 @@ def describe_call(
     else:
         contract = get_deployed(world, action.contract, at_us, library, holders)
         holders = adapt_holders(holders, contract.artifact if contract else None)
+        code = contract.code if contract else b""
         data = action.data
         function = contract.abi.find_function(data) if contract else None
         token = get_token(world, action.contract, at_us)
@@ -153,9 +157,14 @@ def describe_call(
     if function is None:
         return [*rows, CallRow("data", f"0x{data.hex()}")] if data else rows
     token = read_token(function, values) if isinstance(action, Create) else token
+    counted = find_counted(code, function)
+    units = CallUnits(counted, action.recipient, values, world, at_us) if counted else None
     for number, (parameter, value) in enumerate(zip(function.inputs, values, strict=True), 1):
         label = f"  {clean(parameter.name, 16) or number}"
-        if is_amount(parameter) and token is not None and token.decimals:
+        if units is not None and (quantity := units.counted.get_argument(number - 1)):
+            is_converted = quantity.measure in ("coins", "tokens")
+            rows.append(CallRow(label, units.write_argument(quantity, value), is_converted))
+        elif is_amount(parameter) and token is not None and token.decimals:
             is_unlimited = function.name == "approve" and token.is_unlimited(value)
             text = f"unlimited ({value:.3g} units)" if is_unlimited else token.format(value)
             rows.append(CallRow(label, text, is_converted=True))

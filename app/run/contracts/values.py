@@ -28,6 +28,7 @@ UNITS: Final = {"wei": 1, "gwei": 10**9, "ether": 10**18, "eth": 10**18}
 TIME_UNITS: Final = {"second": 1, "minute": 60, "hour": 3_600, "day": 86_400, "week": 604_800}
 _FACTORS: Final = UNITS | TIME_UNITS | {f"{unit}s": seconds for unit, seconds in TIME_UNITS.items()}
 _UNIT: Final = re.compile(rf"(?:cr|{'|'.join(_FACTORS)})$", re.IGNORECASE | re.ASCII)
+_DIGITS: Final = re.compile(r"^(?:0x[0-9a-f]+|[-+\d\s_'.,]*(?:e[-+]?\d+)?)\s*", re.IGNORECASE)
 _NUMBERED_ADDRESS: Final = re.compile(r"address\( *(?:0x([0-9a-f]{1,40})|(\d{1,40})) *\)", re.IGNORECASE | re.ASCII)
 _ROUND: Final = 10**12
 """Multiples of this are written in ether, or with an exponent."""
@@ -145,6 +146,11 @@ def _parse_number(kind: Elementary, text: str, ledger: LedgerParameters) -> int 
     if number != int(number) or not low <= int(number) <= high:
         raise _refuse(kind, text, allowed)
     return int(number)
+
+
+def read_unit(text: str) -> str:
+    """Return what follows the digits of a number, in lower case: ``cr``, ``days`` or a token's symbol."""
+    return _DIGITS.sub("", text.strip(), count=1).lower()
 
 
 def _shorten(number: int) -> str:

@@ -4,8 +4,10 @@ View functions are free and run on the state at the cursor. Transactions are fir
 node; one that would fail is explained and not sent. Contract code can run long, so it takes turns with the interface.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from functools import partial
+from itertools import starmap
 from typing import Any
 
 from msgspec.json import encode as encode_json
@@ -21,6 +23,7 @@ from app.base.text import clean
 from app.run.address_holders import Holders
 from app.run.advice import get_advice
 from app.run.blocks.heads import get_canonical
+from app.run.contracts.call_units import EXAMPLES, CallUnits, get_typed_warnings
 from app.run.contracts.calls import (
     DryRun,
     build_call,
@@ -39,12 +42,13 @@ from app.run.contracts.debugger import Debugger
 from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.failures import LARGE_BLOCKS
 from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether
+from app.run.contracts.quantities import Counted, Quantity, find_counted
 from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp
 from app.run.contracts.token_amounts import read_token_amount
 from app.run.contracts.values import join_fields, parse_payment, parse_value, write_value
 from app.run.engine_thread import run_in_turns
 from app.run.payments.payment import FAUCET_AMOUNT
-from app.run.payments.tokens import get_token, list_tokens
+from app.run.payments.tokens import Token, get_token, list_tokens
 from app.run.saves.starting import Source, read_shipped_scenario
 from app.run.session import PAST
 from app.terminal.shell.dialogs import ChoiceDialog
@@ -88,6 +92,8 @@ class ContractDesk(ContractForm):
         self._artifact: Artifact | None = None
         self._contract: Address | None = None
         """The deployed contract; None for a library contract."""
+        self._code = b""
+        """The deployed code, or the initcode of a library contract."""
         self._links: Mapping[str, Address] = {}
         """The addresses of the external libraries that the contract needs, as far as they are deployed."""
         self.misfit: Misfit | None = None
@@ -107,8 +113,10 @@ class ContractDesk(ContractForm):
             functions = ()
         elif chosen:
             functions = list_functions(artifact)
+            self._code = chosen.code
         else:
             functions = (artifact.abi.constructor,)
+            self._code = artifact.bytecode
         self.show(functions, self._contract)
         solidity = artifact.source if artifact is not None and has_suffix(artifact.path, ".sol") else ""
         self.ether_warning = explain_ether(solidity, self.app.ledger)
@@ -162,32 +170,75 @@ class ContractDesk(ContractForm):
 
     def _parse(self, request: CallRequest) -> tuple[tuple[Any, ...], int]:
         """Return arguments and value. Raises ChainroomError naming the invalid one."""
-        pairs = zip(list_fields(request.function), request.texts, strict=True)
-        values = (self._parse_field(field, text) for field, text in pairs)
+        pairs = list(zip(list_fields(request.function), request.texts, strict=True))
+        counted = find_counted(self._code, request.function)
+        values = iter(self._parse_counted(counted, pairs) if counted else starmap(self._parse_field, pairs))
         arguments = tuple(join_fields(parameter.type, values) for parameter in request.function.inputs)
         return arguments, parse_payment(request.value, self.app.ledger)
 
-    def _parse_field(self, field: Parameter, text: str) -> Any:
+    def _parse_counted(self, counted: Counted, pairs: Sequence[tuple[Parameter, str]]) -> list[Any]:
+        """Parse fields whose quantities are known. The addresses say which of several tokens a symbol means."""
+        addresses: list[Any] = [None] * len(pairs)
+        for position, pair in enumerate(pairs):
+            with suppress(ChainroomError):  # it is reported below, in the order of the fields
+                addresses[position] = None if counted.get_argument(position) else self._parse_field(*pair)
+        units = CallUnits(counted, self._contract, addresses, self.app.world, self.app.run_shown.cursor_us)
+        values = []
+        for position, (field, text) in enumerate(pairs):
+            quantity = counted.get_argument(position)
+            if quantity is None:
+                values.append(self._parse_field(field, text))
+            else:
+                values.append(self._parse_quantity(field, text, quantity, units.find_token(quantity)))
+        return values
+
+    def _parse_quantity(self, field: Parameter, text: str, quantity: Quantity, token: Token | None) -> Any:
+        try:
+            return self._parse_field(field, text, token)
+        except InvalidInput:
+            if (number := quantity.read(text)) is not None:
+                return number
+            example = f"5 {token.unit}" if token else EXAMPLES[quantity.measure]
+            raise ChainroomError(f"Check “{field.name}”. It counts {quantity.meaning}. Example: {example}.") from None
+
+    def _open_units(self, function: Function, arguments: Sequence[Any]) -> CallUnits | None:
+        counted = find_counted(self._code, function)
+        if counted is None:
+            return None
+        return CallUnits(counted, self._contract, arguments, self.app.world, self.app.run_shown.cursor_us)
+
+    def _list_warnings(self, request: CallRequest, arguments: Sequence[Any]) -> list[str]:
+        """Return where a typed unit contradicts what an argument counts."""
+        units = self._open_units(request.function, arguments)
+        return units.list_warnings(request.texts) if units else []
+
+    def find_quantity(self, function: Function, position: int) -> Quantity | None:
+        counted = find_counted(self._code, function)
+        return counted.get_argument(position) if counted else None
+
+    def _parse_field(self, field: Parameter, text: str, token: Token | None = None) -> Any:
         timestamp = read_timestamp(text, self._now_s) if _is_number(field) else None
         try:
             typed = text if timestamp is None else str(timestamp)
             return parse_value(field.type, typed, self.app.ledger, self._get_holders().find)
         except InvalidInput as error:
-            if _is_number(field) and (amount := self._read_tokens(field, text)) is not None:
+            if _is_number(field) and (amount := self._read_tokens(field, text, token)) is not None:
                 return amount
             entity = f"{field.name}, {error.thing}" if field.name else error.thing
             sentence = f"Check “{field.name}”. {describe_error(error)}" if field.name else describe_error(error)
             raise InvalidInput(entity, error.value, error.allowed, sentence=sentence) from None
 
-    def _read_tokens(self, field: Parameter, text: str) -> int | None:
+    def _read_tokens(self, field: Parameter, text: str, counted: Token | None) -> int | None:
         """Return the units in an amount of a token, such as ``2.5 PZZ``. Raises ChainroomError."""
         world = self.app.world
         at_us = self.app.run_shown.cursor_us
         own = None if self._contract is None else get_token(world, self._contract, at_us)
         is_own_amount = own is not None and is_amount(field)  # as in ``approve``, where another symbol is a mistake
-        return read_token_amount(text, own, () if is_own_amount else list_tokens(world, at_us))
+        return read_token_amount(text, counted or own, () if is_own_amount else list_tokens(world, at_us))
 
-    def _report(self, lines: Iterable[str], tone: Tone, tried: Debugger | None, later_s: int) -> None:
+    def _report(
+        self, lines: Iterable[str], tone: Tone, tried: Debugger | None, later_s: int, warnings: Sequence[str]
+    ) -> None:
         """Show the time and the outcome of a call with what it printed, and offer to step through it."""
         self._tried_when = describe_later(tried.trace.context, later_s) if tried and later_s else ""
         when = [self._tried_when] if self._tried_when else []
@@ -197,7 +248,7 @@ class ContractDesk(ContractForm):
         printed = [f"console: {clean(read_log(call.data, describe), 300)}" for call in logs[:MAX_PRINTED]]
         if tried and logs and (len(logs) > MAX_PRINTED or tried.trace.truncated):
             printed.append("The rest of the console output is not shown.")
-        self.answer("\n".join([*when, outcome, *printed, *details]), tone)
+        self.answer("\n".join([*when, outcome, *printed, *details]), tone, warnings)
         self._tried = tried
         self.query_one("#form-debug").display = tried is not None
 
@@ -228,20 +279,23 @@ class ContractDesk(ContractForm):
         sender = account.address if account is not None else None
         tried = None
         later_s = 0
+        warnings = []
         try:
             later_s = parse_later(request.when, self._now_s)
             arguments, _ = self._parse(request)
+            warnings = self._list_warnings(request, arguments)
             host, context = open_later(session.simulation, NodeId(0), session.cursor_us, later_s)
             query = build_query(contract, function, arguments, sender)
             tried = await run_in_turns(partial(trace_unsent, host, context, query, self._library))
             values = read_result(tried.trace.result, function, artifact.abi, self._get_holders())
         except ChainroomError as error:
-            self._report([describe_error(error)], "bad", tried, later_s)
+            self._report([describe_error(error)], "bad", tried, later_s, warnings)
             return
         height = get_canonical(session.simulation.world, session.cursor_us).height
         texts = self._describe_values(function, values) or ["nothing"]
+        texts += self._describe_units(function, arguments, values)
         state = f"using the state at block #{height}" if later_s else f"after block #{height}"
-        self._report(["\n".join(texts), "", state], "good", tried, later_s)
+        self._report(["\n".join(texts), "", state], "good", tried, later_s, warnings)
 
     def _describe_values(self, function: Function, values: tuple[Any, ...]) -> list[str]:
         """Format a function's return values, with their names if there are several."""
@@ -252,6 +306,11 @@ class ContractDesk(ContractForm):
         ]
         names = ["" if is_alone or not output.name else f"{output.name}  " for output in function.outputs]
         return [name + text for name, text in zip(names, texts, strict=True)]
+
+    def _describe_units(self, function: Function, arguments: Sequence[Any], values: tuple[Any, ...]) -> list[str]:
+        """Return a line with the units of the returned numbers, if they are known."""
+        units = self._open_units(function, arguments)
+        return [f"= {units.write_results(values)}"] if units and units.counted.numbers.results else []
 
     def get_value_hint(self) -> str:
         return "0, or 1 ether, 5 gwei" if is_in_ether(self.app.ledger) else "0"
@@ -283,8 +342,10 @@ class ContractDesk(ContractForm):
         account = self.app.wallets.account
         if tried is None or account is None:
             return
-        action, trial = tried
+        action, trial, warnings = tried
         note = f"gas limit {format_count(trial.gas_limit)}; unused gas is refunded"
+        typed_warnings = get_typed_warnings(self.app.world)
+        typed_warnings[action] = warnings
         try:
             draft = self.app.payments.prepare(account, action, gas_limit=trial.gas_limit)
             if await review_and_send(self.app, draft, note):
@@ -296,9 +357,13 @@ class ContractDesk(ContractForm):
                         self.app.submit(PublishContract(self.app.payments.node, encode_json(artifact.to_json())))
         except ChainroomError as error:
             self.answer(describe_error(error), "bad")
+        finally:
+            typed_warnings.pop(action, None)
 
-    async def _try(self, request: CallRequest, *, is_sent: bool = False) -> tuple[Create | Call, DryRun] | None:
-        """Show the result of a dry run, and return it if the call would succeed now."""
+    async def _try(
+        self, request: CallRequest, *, is_sent: bool = False
+    ) -> tuple[Create | Call, DryRun, list[str]] | None:
+        """Show the result of a dry run, and return it with its warnings if the call would succeed now."""
         artifact = self._artifact
         contract = self._contract
         session = self.app.run_shown
@@ -327,22 +392,23 @@ class ContractDesk(ContractForm):
         except ChainroomError as error:
             self.answer(describe_error(error), "bad")
             return None
+        warnings = self._list_warnings(request, arguments)
         if trial.problem:
             failed = "Not sent, because it would fail" if is_sent else "It would fail"
             outcome = f"{failed}: {trial.problem}\n{trial.location}".strip()
             advice = self._find_advice(trial, request, account) or trial.advice
-            self._report(filter(None, (outcome, trial.shortfall, advice)), "bad", trial.debugger, later_s)
+            self._report(filter(None, (outcome, trial.shortfall, advice)), "bad", trial.debugger, later_s, warnings)
             if LARGE_BLOCKS in trial.advice:
                 self.offer_room()
             return None
-        lines = self._describe_effects(trial, request, action)
+        lines = self._describe_effects(trial, request, action, arguments)
         if later_s:
-            self._report([*lines, "The chain's own clock has not changed."], "good", trial.debugger, later_s)
+            self._report([*lines, "The chain's own clock has not changed."], "good", trial.debugger, later_s, warnings)
             return None
         fees, problem = self._describe_fees(trial, action, account)
         refusal = [f"It cannot be sent: {problem}"] if problem else []
-        self._report([*lines, *fees, *refusal], "bad" if problem else "good", trial.debugger, later_s)
-        return action, trial
+        self._report([*lines, *fees, *refusal], "bad" if problem else "good", trial.debugger, later_s, warnings)
+        return action, trial, warnings
 
     def _find_advice(self, trial: DryRun, request: CallRequest, account: WalletAccount) -> str:
         """Return what may explain a failure other than the call's arguments."""
@@ -375,7 +441,9 @@ class ContractDesk(ContractForm):
         orders = () if account is None else (RequestCoins(0, account.address, amount),)
         self.app.open_run(Source("scenario", scenario, orders=orders, is_visit=True))
 
-    def _describe_effects(self, trial: DryRun, request: CallRequest, action: Create | Call) -> list[str]:
+    def _describe_effects(
+        self, trial: DryRun, request: CallRequest, action: Create | Call, arguments: Sequence[Any]
+    ) -> list[str]:
         """Return the gas, events, amounts and return values of a call that succeeds."""
         result = trial.result
         assert result is not None
@@ -386,6 +454,7 @@ class ContractDesk(ContractForm):
         if isinstance(action, Call) and request.function.outputs and result.output:
             values = request.function.decode_output(result.output)
             lines.append(f"returns {', '.join(self._describe_values(request.function, values))}")
+            lines += self._describe_units(request.function, arguments, values)
         return lines
 
     def _describe_event(self, log: Log, trial: DryRun, action: Create | Call) -> str:

@@ -4,6 +4,7 @@ The form only posts requests: to call a view function, dry-run a transaction, or
 """
 
 from collections import Counter
+from collections.abc import Sequence
 from operator import is_
 from typing import Any, NamedTuple
 
@@ -12,12 +13,15 @@ from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical, VerticalScroll
 from textual.content import Content
 from textual.message import Message
+from textual.widget import Widget
 from textual.widgets import Button, Input, Label, OptionList, Static
 from textual.widgets.option_list import Option
 
 from app.base.commands import name_key
 from app.base.models import Tone
 from app.base.text import clean
+from app.run.contracts.call_units import EXAMPLES
+from app.run.contracts.quantities import Quantity
 from app.run.contracts.values import get_placeholder, iter_fields, name_type
 from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.keys import bind
@@ -58,8 +62,10 @@ class ContractForm(Vertical):
     ContractForm VerticalScroll { width: 1fr; height: 1fr; padding: 0 1; }
     ContractForm #form-args { height: auto; }
     ContractForm #form-args Horizontal { height: 1; margin-bottom: 1; }
+    ContractForm #form-args Horizontal.-counted { margin-bottom: 0; }
+    ContractForm #form-args .counts { height: auto; padding-left: 2; color: $muted; }
     ContractForm #form-args Label {
-        width: 24; max-width: 60%; color: $muted; text-wrap: nowrap; text-overflow: ellipsis;
+        width: 24; max-width: 60%; padding-right: 1; color: $muted; text-wrap: nowrap; text-overflow: ellipsis;
     }
     ContractForm Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
     ContractForm #form-caller { height: 1; margin-bottom: 1; }
@@ -163,17 +169,22 @@ class ContractForm(Vertical):
         self._keep()
         self._chosen = function
         typed = self._typed.get(function, ())
-        rows = [
-            _build_row(
+        fields = list_fields(function)
+        rows = list[Widget]()
+        for index, parameter in enumerate(fields):
+            quantity = self.find_quantity(function, index)
+            row = _build_row(
                 parameter.name or f"argument {index + 1}",
                 name_type(parameter.type),
-                self.get_hint(parameter),
+                self.get_hint(parameter) if quantity is None else EXAMPLES[quantity.measure],
                 typed[index] if index < len(typed) else "",
             )
-            for index, parameter in enumerate(list_fields(function))
-        ]
+            rows.append(row)
+            if quantity is not None:
+                row.add_class("-counted")
+                rows.append(Static(f"counts {quantity.meaning}", classes="counts", markup=False))
         if function.mutability == "payable":
-            value = typed[-1] if len(typed) > len(rows) else ""
+            value = typed[-1] if len(typed) > len(fields) else ""
             rows.append(
                 _build_row(
                     name="coins to send",
@@ -196,6 +207,10 @@ class ContractForm(Vertical):
         """Return why the selected function can't be sent, whatever is typed."""
         return ""
 
+    def find_quantity(self, function: Function, position: int) -> Quantity | None:
+        """Return what the number in a field counts, if that is known."""
+        return None
+
     def get_hint(self, parameter: Parameter) -> str:
         """Return the placeholder for an argument."""
         return get_placeholder(parameter.type, parameter.name)
@@ -211,9 +226,11 @@ class ContractForm(Vertical):
     def _get_inputs(self) -> list[Input]:
         return list(self.query("#form-args Input").results(Input))
 
-    def answer(self, text: str, tone: Tone = "text") -> None:
+    def answer(self, text: str, tone: Tone = "text", warnings: Sequence[str] = ()) -> None:
         box = self.query_one("#form-answer", Static)
-        box.update("\n".join(clean(line, 400) for line in text.splitlines()))
+        lines = [Content.styled(f"▲ {clean(warning, 400)}", "$warning") for warning in warnings]
+        lines += [Content(clean(line, 400)) for line in text.splitlines()]
+        box.update(Content("\n").join(lines))
         box.set_class(tone == "good", "-good")
         box.set_class(tone == "bad", "-bad")
         self.query_one("#form-debug").display = False

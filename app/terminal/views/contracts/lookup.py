@@ -32,9 +32,16 @@ class LibraryLookup:
 
     def preview(self, sender: Address, transaction: Transaction) -> "Preview":
         """Return what a transaction would do, and the warnings about it."""
+        from app.run.payments.signing_warnings import SigningWarning
         from app.views.wallet.preview import preview_in_wallet
 
-        return preview_in_wallet(self._app.payments, sender, transaction)
+        preview = preview_in_wallet(self._app.payments, sender, transaction)
+        if not isinstance(transaction.action, Call | Create):
+            return preview
+        from app.run.contracts.call_units import get_typed_warnings
+
+        typed = get_typed_warnings(self._app.world).get(transaction.action, ())
+        return preview._replace(warnings=(*preview.warnings, *(SigningWarning("loss", text) for text in typed)))
 
     def name_code(self, action: Call | Create) -> str:
         """Return the name of the called or created contract; empty if unknown."""

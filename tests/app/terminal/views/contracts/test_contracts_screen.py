@@ -53,7 +53,7 @@ async def go(app, pilot, *keys):
 
 def read_number(form):
     """Return the number in a call's answer, which must name the block it holds for."""
-    number, _, when = str(form.query_one("#form-answer").content).splitlines()
+    number, *_, when = str(form.query_one("#form-answer").content).splitlines()
     assert when.startswith("after block #")
     return int(number.replace(" ", ""))
 
