@@ -36,7 +36,7 @@ class Quantity(NamedTuple):
 
 _COINS: Final = Quantity("coins", "coins")
 _SECONDS: Final = Quantity("seconds", "seconds from now")
-_MOMENT: Final = Quantity("timestamp", "seconds since 1970: a timestamp")
+_MOMENT: Final = Quantity("timestamp", "seconds on the chain's clock")
 _LOTS: Final = Quantity("number", "lots", pattern="{} lots")
 _DEED: Final = Quantity("number", "deeds from 1: the deed's number", pattern="deed #{}")
 _AUCTION: Final = Quantity("number", "auctions from 0: its number", pattern="auction #{}")

@@ -5,10 +5,11 @@ The form only posts requests: to call a view function, dry-run a transaction, or
 
 from collections import Counter
 from collections.abc import Sequence
+from itertools import pairwise
 from operator import is_
 from typing import Any, NamedTuple
 
-from textual import on
+from textual import events, on
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical, VerticalScroll
 from textual.content import Content
@@ -202,6 +203,12 @@ class ContractForm(Vertical):
         self.query_one("#form-try").display = self.query_one("#form-send").display = not function.reads_only
         self.answer("")
         self.show_hindrance()
+
+    def on_descendant_focus(self, event: events.DescendantFocus) -> None:
+        """Keep in view what the focused field counts, which is on the line below it."""
+        for row, below in pairwise(self.query_one("#form-args").children):
+            if row is event.widget.parent and below.has_class("counts"):
+                self.call_after_refresh(below.scroll_visible, animate=False)
 
     def find_hindrance(self) -> str:
         """Return why the selected function can't be sent, whatever is typed."""
