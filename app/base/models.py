@@ -320,20 +320,12 @@ class CaptionView(NamedTuple):
     """The position among the run's captions, such as ``3/5``."""
 
 
-class ProjectorView(NamedTuple):
-    """What a presenter is told about the second screen. Empty if there is none."""
-
-    text: str = ""
-    is_warning: bool = False
-
-
 class Bars(NamedTuple):
     """Content of the bars around every screen."""
 
     header: HeaderView
     transport: TransportView
     caption: CaptionView = CaptionView()
-    projector: ProjectorView = ProjectorView()
 
 
 class NamedValue(NamedTuple):

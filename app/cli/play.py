@@ -30,15 +30,22 @@ def watch() -> None:
 
     Start it on the projector's terminal. The other program then shows your notes and what comes next.
 
-    It follows the clock, the seven main screens and your account. The other program says when it can't follow.
+    The projector follows the clock, the seven main screens and your account, without your labels and contacts. Your
+    own screen warns you when the projector shows something else.
     """
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise click.ClickException("This command needs a terminal.")
-    from app.run.saves.journal import find_journal
+    from app.base.storage.errors import MissingFile
+    from app.base.storage.installation import name_program
+    from app.run.saves.spectators import wait_for_journal
     from app.terminal.audience import Audience
 
     directory = open_saves().directory
-    find_journal(directory)  # reports a missing run before the screen switches
+    try:
+        wait_for_journal(directory)  # before the screen switches
+    except MissingFile as error:
+        advice = f"Start '{name_program()}' in another terminal first, then run this command again."
+        raise MissingFile(f"There is nothing to watch yet. {advice} {error}") from None
     app = Audience(directory, ascii_glyphs=get_state().ascii)
     app.run()
     click.get_current_context().exit(app.return_code or 0)

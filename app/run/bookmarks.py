@@ -39,9 +39,10 @@ class Bookmarks(Sequence[Bookmark]):  # noqa: PLW1641  # it changes, so it has n
         """Return those up to a moment, including it."""
         return [bookmark for bookmark in self._bookmarks if bookmark.time_us <= time_us]
 
-    def add(self, bookmark: Bookmark) -> None:
-        """Add a bookmark after the others of its moment."""
-        self._sort([*self._bookmarks, bookmark])
+    def add(self, bookmark: Bookmark, after: Bookmark | None = None) -> None:
+        """Add a bookmark directly after one of its moment, by default the last."""
+        end = next((end for end, other in enumerate(self._bookmarks, 1) if other is after), len(self._bookmarks))
+        self._sort([*self._bookmarks[:end], bookmark, *self._bookmarks[end:]])
 
     def remove(self, old: Bookmark) -> None:
         """Remove this very bookmark, and none that is equal to it."""

@@ -33,6 +33,7 @@ from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
 from app.terminal.widgets.phase import Phase
 from app.terminal.widgets.prose import PROSE_CELLS
+from app.terminal.widgets.top_line import remove_top_line, show_top_line
 from app.terminal.widgets.workers import start_worker
 
 if TYPE_CHECKING:
@@ -205,25 +206,43 @@ class ChainroomApp(NavigableProgram):
         self.clock.start()
         self.set_interval(NOTE_EVERY_S, lambda: start_worker(self, self.write_journal))
         self.set_interval(PROJECT_EVERY_S, self._project)
+        self.screen_change_signal.subscribe(self, lambda _: self._show_projector())
 
     async def write_journal(self) -> None:
         """Append the run's latest changes to its journal, and look whether a second screen reads them."""
-        self._is_projected = self.autosave.has_spectators()
+        was_projected = self._is_projected
+        self._is_projected = self.autosave.keep_spectators()
+        if was_projected and not self._is_projected:
+            remove_top_line(self)
+        self._renew_projection()
         await self.delivery.write(self.autosave.write_changes)
 
     def _project(self) -> None:
         """Pass another page or account on to the second screen at once."""
+        if self._renew_projection():
+            start_worker(self, self.write_journal)
+        self._show_projector()
+
+    def _renew_projection(self) -> bool:
+        """Note what the second screen is to show, and return whether that has changed."""
         if self.life_cycle.phase is not Phase.READY:
-            return
+            return False
         projection = None
         if self._is_projected:
             from app.terminal.timeline.projector import build_projection
 
             projection = build_projection(self)
-        if projection != self.autosave.projection:
-            self.autosave.projection = projection
-            start_worker(self, self.write_journal)
-            self.show()
+        is_new = projection != self.autosave.projection
+        self.autosave.projection = projection
+        return is_new
+
+    def _show_projector(self) -> None:
+        """Say whether the second screen shows the same as this one, if there is one."""
+        if self._is_projected and self.is_running and self.life_cycle.phase is Phase.READY:
+            from app.terminal.timeline.projector import FOLLOWS, describe_projector
+
+            text = describe_projector(self)
+            show_top_line(self, text, is_warning=text is not FOLLOWS)
 
     def _prepare_pages(self, step: int = 0) -> None:
         """Prepare the pages that are slow to open, one step in each pause of the user."""
@@ -316,7 +335,9 @@ class ChainroomApp(NavigableProgram):
                 await worker.wait()
 
     async def on_unmount(self) -> None:
-        """Keep the last changes after a crash."""
+        """Keep the last changes after a crash, and let a second screen go."""
+        if self._is_projected:
+            self.autosave.lectern.leave()
         if self.return_code == 1 and self.session is not None:
             await self.autosave.rescue()
 
@@ -325,6 +346,7 @@ class ChainroomApp(NavigableProgram):
     def show(self) -> None:
         """Update the top screen, or the one below a dialog. Changes neither the run nor files; see ``follow_run``."""
         self.delivery.draw(has_bars=True)
+        self._show_projector()
 
     def show_hints(self) -> None:
         """Update only the key line."""
@@ -348,10 +370,6 @@ class ChainroomApp(NavigableProgram):
         )
         if self.is_for_audience:  # the aside is a note, or says what to press
             bars = bars._replace(caption=bars.caption._replace(aside=""))
-        elif self._is_projected:
-            from app.terminal.timeline.projector import describe_projector
-
-            bars = bars._replace(projector=describe_projector(self))
         screen.show_invitation(None if self.tour is None else self.tour.build_invitation())
         screen.show_bars(bars, lesson, reminder)
 

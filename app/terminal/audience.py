@@ -4,7 +4,6 @@ The other program appends to its journal every two seconds (app/run/saves/journa
 the same speed, never past the end of the journal. If the other one is paused, it shows the same moment.
 """
 
-import os
 import time
 from contextlib import suppress
 from pathlib import Path
@@ -16,13 +15,15 @@ from app.base.commands import name_key
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import DamagedFile, MissingFile
 from app.run.names import name_run
-from app.run.saves.journal import find_journal
-from app.run.saves.spectators import Seat
+from app.run.saves.journal import find_journal, has_ended
+from app.run.saves.spectators import Interval, Seat
 from app.run.saves.starting import Source
 from app.run.session import Session
 from app.run.tag import TAG, RunTag
 from app.terminal.application import ChainroomApp
-from app.terminal.timeline.locations import PAGES, find_selection
+from app.terminal.timeline.locations import PAGES, find_selection, name_screen
+from app.terminal.timeline.projector import SETTINGS
+from app.timeline.locations import Location
 from app.timeline.projection import Projection
 from app.timeline.slides import go_to_slide, play_to_slide
 from chain.replay import FORMAT, Bookmark
@@ -53,6 +54,8 @@ class Audience(ChainroomApp):
         self._standstill: dict[str, Any] | None = None
         """The latest line, if the other program's run stands still there and this one has yet to arrive."""
         self._seat = Seat()
+        self._interval: Interval | None = None
+        """None unless the journal has ended, and the next one has yet to be read."""
         self._projection: Projection | None = None
         """None until the other program has noticed this one. One without a screen never does."""
         self._projected_s = 0.0
@@ -75,6 +78,7 @@ class Audience(ChainroomApp):
         lines = self._read_lines()
         if not lines or lines[0].get("format") != FORMAT:
             raise MissingFile("the other instance has not written anything yet; try again in a moment")
+        self._interval = None
         first = lines[0]
         scenario = convert_scenario(first["scenario"], first["rules_version"])
         session = Session(build(scenario, first["seed"], rules_version=first["rules_version"]), is_copy=True)
@@ -85,12 +89,14 @@ class Audience(ChainroomApp):
 
     def _open(self) -> None:
         """Find the journal. Raises MissingFile."""
-        self._path = find_journal(self._directory)
+        self._path = find_journal(self._directory) if self._interval is None else self._interval.find_journal()
         self._offset = 0
 
     def _has_ended(self) -> bool:
         """Return whether the journal is closed: the other program has opened another run or ended."""
-        return not os.path.exists(self._path)
+        if self._interval is None and has_ended(self._path):
+            self._interval = Interval(self._path)
+        return self._interval is not None
 
     def _read_lines(self) -> list[dict[str, Any]]:
         """Return the complete lines added to the journal since the last call."""
@@ -175,7 +181,7 @@ class Audience(ChainroomApp):
         if self.is_for_audience:
             self._seat.take(self._path)
         session = self.session
-        if session is None or session.catch_up_us is not None:
+        if session is None or session.catch_up_us is not None or not self.is_running:
             return
         try:
             if self.is_for_audience and self.life_cycle.is_starting and self._has_ended():
@@ -208,10 +214,23 @@ class Audience(ChainroomApp):
             shown = find_selection(self)
             if shown.screen != page.screen or page.subject not in ("", shown.subject):
                 self.slide_show.turn_to(page)
+            else:
+                self._mirror_setting(page)
             return
         has_left_page = page is not None and bool(page.screen) and len(self.screen_stack) > 1
         if self._page and (has_left_page or self.home.get_view() is not self.home.get_view(self._page)):
             self.action_go(self._page)
+        if page is not None and page.screen == name_screen(self):
+            self._mirror_setting(page)
+
+    def _mirror_setting(self, page: Location) -> None:
+        """Set the screen as its caption has it, also if this program has never shown that caption."""
+        if page.screen in SETTINGS:
+            shown = find_selection(self)
+            setting = SETTINGS[page.screen].field
+            wanted = getattr(page, setting)
+            if wanted not in (None, "", getattr(shown, setting)):  # an earlier release passes none on
+                self.slide_show.turn_to(msgspec.structs.replace(shown, **{setting: wanted}))
 
     def _mirror_lesson(self) -> None:
         if (attempt := self.find_attempt()) is None:

@@ -19,7 +19,7 @@ from app.run.blocks.index import get_index
 from app.run.saves.journal import Journal
 from app.run.saves.last_run import build_document, keep_future, keep_run
 from app.run.saves.saving import keep_captions
-from app.run.saves.spectators import has_spectators
+from app.run.saves.spectators import Lectern, has_spectators
 from app.run.session import Session
 from app.run.snapshots.run_cache import measure_work, take_snapshot
 from app.terminal.shell.program import Program
@@ -73,6 +73,7 @@ class Autosave:
         """What the journal passes on to spectators, while there are any."""
         self._app = app
         self._journal = Journal(app.saves.directory)
+        self.lectern = Lectern()
         self._lock = asyncio.Lock()
         self._has_warned = False
         self._question: Dialog | None = None
@@ -82,9 +83,14 @@ class Autosave:
 
     # The journal -----------------------------------------------------------------------------------------------------
 
-    def has_spectators(self) -> bool:
-        """Return whether ``chainroom watch`` follows this program."""
-        return self.is_on and has_spectators(self._app.saves.directory, self._journal.writer)
+    def keep_spectators(self) -> bool:
+        """Let ``chainroom watch`` know that this program lives, if it follows it. Return whether it does."""
+        directory = self._app.saves.directory
+        if self.is_on and has_spectators(directory, self._journal.writer):
+            self.lectern.take(directory, self._journal.writer)
+            return True
+        self.lectern.leave()
+        return False
 
     async def write_changes(self, session: Session) -> None:
         """Append the run's latest changes to its journal, unless something else is being written."""

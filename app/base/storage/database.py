@@ -38,7 +38,7 @@ from app.base.storage.atomic import (
     write_whole,
 )
 from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageBusy, StorageError
-from app.base.storage.paths import make_absolute
+from app.base.storage.paths import NOWHERE, make_absolute
 from chain.errors import ChainroomError
 
 T = TypeVar("T")
@@ -80,7 +80,7 @@ def read_database(path: Path, kind: FileKind, on_notice: Notice = log_notice) ->
 
     Raises DamagedFile, NewerFile, StorageError.
     """
-    return open_tables(_load(follow_links(path), kind, on_notice)[0])
+    return open_tables({} if path.parent == NOWHERE else _load(follow_links(path), kind, on_notice)[0])
 
 
 def read_entries(
@@ -142,6 +142,8 @@ def change_database(
     Raises StorageBusy if the lock is not free within ``timeout_s`` seconds, DamagedFile, NewerFile, StorageError. The
     file is then unchanged.
     """
+    if path.parent == NOWHERE:
+        raise StorageError("This terminal is for an audience, so it has no wallet. Use the other terminal.")
     path = make_absolute(path).resolve()  # replace the target of a symbolic link, not the link
     make_directory(path.parent)
     with lock_file(path, timeout_s):

@@ -16,6 +16,8 @@ from pathlib import Path
 
 from app.base.storage.errors import StorageError
 
+NOWHERE = Path(os.devnull)
+"""Stands in for a folder. Its databases are empty, and can't be changed."""
 _ROOT = Path(__file__).resolve().parents[3]
 _chosen_folders: dict[Path, Path] = {}
 """Where the folders that the user has chosen were last found."""

@@ -274,12 +274,19 @@ class _JournalContent(NamedTuple):
 
 def find_journal(directory: Path) -> Path:
     """Return the latest journal that another program is writing. Raises MissingFile."""
-    for path in reversed(_list(directory)):
-        try:
-            release_lock(lock_file(path))
-        except StorageBusy:
-            return path
+    for path in iter_open(directory):
+        return path
     raise MissingFile(f"No other chainroom instance is using {directory} for its saves.")
+
+
+def iter_open(directory: Path, writer: str = "") -> Iterator[Path]:
+    """Yield the journals that are being written, by one writer or by any, latest first. Raises StorageError."""
+    return filter(is_locked, reversed(_list(directory, writer)))
+
+
+def has_ended(journal: Path) -> bool:
+    """Return whether a journal is gone, or its writer has begun another."""
+    return _list(journal.parent, read_writer(journal))[-1:] != [journal]
 
 
 def read_writer(journal: Path) -> str:
@@ -291,11 +298,8 @@ def is_open(directory: Path, run_id: str) -> bool:
     """Return whether a program is writing the journal of a run."""
     for path in _list(directory):
         with suppress(OSError, StorageError):
-            try:
-                release_lock(lock_file(path))
-            except StorageBusy:
-                if (document := read_journal(path)) and read_tag(document).id == run_id:
-                    return True
+            if is_locked(path) and (document := read_journal(path)) and read_tag(document).id == run_id:
+                return True
     return False
 
 
@@ -397,10 +401,10 @@ def _read_time(path: Path) -> float:
         return 0.0
 
 
-def _list(directory: Path) -> list[Path]:
+def _list(directory: Path, writer: str = "") -> list[Path]:
     """Return the journals, oldest first. Other programs may delete them at any time."""
     found = []
-    for path in directory.glob(f"*{SUFFIX}"):
+    for path in directory.glob(f"{writer}*{SUFFIX}"):
         with suppress(OSError):
             if not _get_marker(path).exists():
                 found.append((path.stat().st_mtime, path))
@@ -485,6 +489,15 @@ def lock_file(path: Path) -> Any:
         except Timeout:
             raise StorageBusy("is being written by another chainroom instance", path) from None
     return lock
+
+
+def is_locked(path: Path) -> bool:
+    """Return whether a program holds the lock of a file. Removes a lock that is left over. Raises StorageError."""
+    try:
+        release_lock(lock_file(path))
+    except StorageBusy:
+        return True
+    return False
 
 
 def release_lock(lock: Any) -> None:

@@ -104,7 +104,10 @@ class Program(BaseApp):
     is_following = False
     """Whether the run belongs to another program, of which this one shows a copy."""
     is_for_audience = False
-    """Whether those who see the screen have no keyboard, as with a projector or an exported picture."""
+    """Whether those who see the screen have no keyboard, as with a projector or an exported picture.
+
+    Such a program has none of the user's wallets, labels or contacts (``WalletProgram.keystore``).
+    """
 
     def __init__(self, saves: "Callable[[], Saves] | None" = None, ascii_glyphs: bool = False) -> None:
         disable_markup()

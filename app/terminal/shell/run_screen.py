@@ -16,7 +16,7 @@ from textual.widgets import Button, Select, Static
 
 from app.base.commands import RUN, get_command, name_key
 from app.base.entities import Entity
-from app.base.models import Bars, Explanation, Invitation, ProjectorView, WorkView
+from app.base.models import Bars, Explanation, Invitation, WorkView
 from app.terminal.shell.accessibility import is_field
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.hints import build_hints
@@ -67,9 +67,6 @@ class RunScreen(Phased, BaseScreen):
     RunScreen { layout: vertical; overflow: hidden; }
     RunScreen.-presenting > KeyHints, RunScreen.-for-audience > KeyHints { display: none; }
     RunScreen.-for-audience KeyButton { visibility: hidden; }
-    RunScreen > #projector { display: none; height: 1; padding: 0 1; color: $muted; text-wrap: nowrap; }
-    RunScreen > #projector.-warning { background: $warning; color: auto; text-style: bold; }
-    RunScreen.-projected > #projector { display: block; }
     RunScreen > #lesson { display: none; dock: right; width: 26; height: 1fr; padding: 0 1; background: $panel; }
     RunScreen.-taught > #lesson { display: block; }
     RunScreen.-narrow.-tall > #lesson { dock: none; width: 1fr; height: auto; max-height: 50%; }
@@ -106,7 +103,6 @@ class RunScreen(Phased, BaseScreen):
     def compose(self) -> ComposeResult:
         """Yield the body between the bars."""
         yield HeaderBar()
-        yield Static(id="projector", markup=False)
         yield from self.compose_body()
         yield CaptionBar()
         yield LessonColumn(id="lesson", markup=False)
@@ -191,7 +187,6 @@ class RunScreen(Phased, BaseScreen):
         self.query_one(TransportBar).show(bars.transport)
         self.set_class(self.app.is_presenting, "-presenting")
         self.set_class(self.app.is_for_audience, "-for-audience")
-        self._show_projector(bars.projector)
         for tabs in self.query_children(TabBar):  # presenter mode has no key line
             tabs.show_way_back(name_key("run.own") if self.app.is_presenting and self.app.is_visiting else "")
         for node in (self, self.app):  # messages over a dialog keep clear of the column, too
@@ -201,13 +196,6 @@ class RunScreen(Phased, BaseScreen):
             self.query_one(LessonColumn).show(text, is_ending=self.app.is_lesson_complete)
         self.set_class(bool(bars.caption.text), "-captioned")
         self.query_one(CaptionBar).show(bars.caption)
-
-    def _show_projector(self, view: ProjectorView) -> None:
-        self.set_class(bool(view.text), "-projected")
-        line = self.query_one("#projector", Static)
-        if line.content != view.text:
-            line.set_class(view.is_warning, "-warning")
-            line.update(view.text)
 
     def show_work(self, work: WorkView) -> None:
         """Let the bars say how far some work is, without reading the run."""

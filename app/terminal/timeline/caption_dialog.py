@@ -15,7 +15,6 @@ from app.terminal.widgets.workers import start_worker
 from app.timeline.locations import LOCATION, Location, put_location, read_location
 from app.timeline.slides import find_index, is_caption, list_slides
 from chain.replay import Bookmark
-from chain.units import TimeUs
 
 CAPTION_LETTERS: Final = 200
 NOTE_LETTERS: Final = 1000
@@ -37,7 +36,7 @@ def ask_caption(app: WalletProgram) -> None:
     _edit(app, _find_bookmark(app, location), location)
 
 
-def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, at_us: TimeUs | None = None) -> None:
+def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, after: Bookmark | None = None) -> None:
     """Edit a bookmark, or a new one. What has changed is saved when the dialog closes."""
     session = app.run_shown
     before = tuple(session.bookmarks)
@@ -54,12 +53,18 @@ def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, at_
     def close(_: object) -> None:
         app.attempt(keep)
 
-    form = _build_form(app, bookmark or _set_bookmark(session, at_us), location)
+    form = _build_form(app, bookmark or _set_bookmark(session, after), location)
     app.push_screen(Dialog(form), close)
 
 
-def _set_bookmark(session: Session, at_us: TimeUs | None = None) -> Bookmark:
-    return session.bookmark(f"bookmark {len(session.bookmarks) + 1}", at_us)
+def _set_bookmark(session: Session, after: Bookmark | None) -> Bookmark:
+    """Add a bookmark directly after another, or else at the cursor."""
+    name = f"bookmark {len(session.bookmarks) + 1}"
+    if after is None:
+        return session.bookmark(name)
+    added = Bookmark(after.time_us, name)
+    session.bookmarks.add(added, after)
+    return added
 
 
 def _find_bookmark(app: WalletProgram, location: Location) -> Bookmark | None:
@@ -81,7 +86,7 @@ def _is_written(bookmark: Bookmark) -> bool:
 def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> Form:
     session = app.run_shown
 
-    def save(values: Values) -> None:
+    def write(values: Values) -> Bookmark:
         if not values["name"] and not values.get("note"):
             raise Refused("Write a caption, or press esc.", "name")
         name = values["name"] or (f"bookmark {len(session.bookmarks)}" if is_caption(bookmark) else bookmark.name)
@@ -93,14 +98,17 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
             session.bookmarks.slide = written
         app.arrival = None
         note_arrival(app)
+        return written
+
+    def save(values: Values) -> None:
+        write(values)
 
     def remove(_: Values) -> bool:
         session.bookmarks.remove(bookmark)
         return True
 
     def add_another(values: Values) -> bool:
-        save(values)
-        app.call_later(_edit, app, None, location, bookmark.time_us)
+        app.call_later(_edit, app, None, location, write(values))
         return True
 
     name = bookmark.name if is_caption(bookmark) else ""
@@ -110,7 +118,7 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
         fields.append(Field("note", "note", bookmark.note, hint, is_optional=True, max_length=NOTE_LETTERS))
     others = [
         FormButton("Remove", remove, tooltip="Delete this mark and its caption."),
-        FormButton("Add another", add_another, tooltip="Save this caption and write another for the same moment."),
+        FormButton("Add another", add_another, tooltip="Save this caption and write the next for the same moment."),
     ]
     title = f"Bookmark at {format_clock(bookmark.time_us)}"
     form = Form(title, _describe(session, bookmark, location), fields, "Save", act=save, others=others)

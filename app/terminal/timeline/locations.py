@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
 from textual.screen import Screen
-from textual.widget import AwaitMount
+from textual.widget import AwaitMount, Widget
 
 from app.base.entities import Entity, Kind
 from app.base.storage.accounts import WalletAccount
@@ -87,7 +87,7 @@ def _get_top(app: WalletProgram) -> Screen[Any]:
     return next(screen for screen in reversed(app.screen_stack) if not screen.is_modal)
 
 
-def _get_stage(app: WalletProgram) -> object:
+def get_stage(app: WalletProgram) -> Widget | None:
     """Return the page on top, or else the visible view."""
     top = _get_top(app)
     return app.get_view() if top is app.screen_stack[0] else top
@@ -121,7 +121,7 @@ def put_account(location: Location, account: WalletAccount) -> Location:
 def find_selection(app: WalletProgram) -> Location:
     """Return the screen that the user sees, and what is selected there."""
     screen = name_screen(app)
-    stage = _get_stage(app)
+    stage = get_stage(app)
     if screen and isinstance(stage, Choosing):
         return replace(stage.get_location(), screen=screen)
     if screen and PAGES[screen].kinds and isinstance(stage, RunScreen):
@@ -170,7 +170,7 @@ async def show_location(app: WalletProgram, location: Location) -> None:
         with app.batch_update():  # the audience doesn't see what lies between two pages
             await _close_pages(app)
             await _open(app, location)
-    stage = _get_stage(app)
+    stage = get_stage(app)
     if isinstance(stage, Choosing) and name_screen(app) == location.screen and app.life_cycle.phase is Phase.READY:
         app.show()  # lists are filled before a line is chosen
         stage.show_location(location)

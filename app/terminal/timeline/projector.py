@@ -1,21 +1,58 @@
-"""The presenter's side of ``chainroom watch``: what the projector is to show, and what it can't."""
+"""The presenter's side of ``chainroom watch``: what the projector is to show, and what it can't.
 
-from typing import TYPE_CHECKING, Final, cast
+The presenter reads that it follows only on the screens that are listed here. Any other gets a warning.
+"""
 
-from app.base.models import ProjectorView
-from app.terminal.timeline.locations import PAGES, find_selection, put_account
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
+
+from app.terminal.timeline.locations import PAGES, can_show, find_selection, get_stage, name_screen, put_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.timeline.locations import Location, read_location
 from app.timeline.projection import Projection
 from app.timeline.slides import count_reached, list_slides
 
-if TYPE_CHECKING:
-    from app.terminal.views.lab.lab import LabView
+FOLLOWS: Final = "The projector follows, except for selections and tabs."
+NO_PAGE: Final = "The projector can't show this page."
+NO_DIALOG: Final = "The projector can't show this dialog."
+NO_RESULT: Final = "The projector can't show this experiment or its result."
 
-FOLLOWS: Final = ProjectorView("The projector follows, except for selections and tabs.")
-NO_PAGE: Final = ProjectorView("The projector can't show this page.", is_warning=True)
-NO_DIALOG: Final = ProjectorView("The projector can't show this dialog.", is_warning=True)
-NO_RESULT: Final = ProjectorView("The projector can't show this experiment or its result.", is_warning=True)
+MIRRORED: Final = {
+    "network": "",
+    "chain": "",
+    "wallet": "The projector can't show this search.",
+    "mempool": "",
+    "contracts": "",
+    "lab": NO_RESULT,
+    "analytics": "The projector can't show your weights.",
+    "page": "",
+    "node": "",
+    "proof": NO_RESULT,
+    "tamper": NO_RESULT,
+    "follow": "",
+    "debugger": "",
+    "consensus": "",
+    "diagram": "",
+    "mining": "",
+    "access": "",
+    "portfolio": "",
+}
+"""The views, and the pages with a caption. One with a warning has ``shows_own_result``, which says when it applies."""
+
+
+class Setting(NamedTuple):
+    """A part of a screen's location that is more than a selection. The projector has that of the caption."""
+
+    field: str
+    warning: str
+
+
+SETTINGS: Final = {
+    "network": Setting("layout", "The projector shows another layout."),
+    "tamper": Setting("viewer", "The projector shows another node's copy."),
+    "debugger": Setting("row", "The projector shows another step."),
+}
 
 
 def build_projection(app: WalletProgram) -> Projection:
@@ -24,27 +61,46 @@ def build_projection(app: WalletProgram) -> Projection:
     return Projection(_find_page(app), Location() if account is None else put_account(Location(), account))
 
 
-def describe_projector(app: WalletProgram) -> ProjectorView:
-    """Return whether the audience sees the presenter's screen."""
+def describe_projector(app: WalletProgram) -> str:
+    """Return whether the audience sees the presenter's screen: ``FOLLOWS``, or a warning."""
+    return _find_difference(app) or (NO_DIALOG if app.screen.is_modal else FOLLOWS)
+
+
+def _find_difference(app: WalletProgram) -> str:
+    """Return the warning about the screen below any dialogs; empty if the projector shows the same."""
+    stage = get_stage(app)
+    if app.is_in_lesson:
+        return "" if stage is not None and stage.has_class("-lesson") and app.describe_lesson() else NO_PAGE
     page = _find_page(app)
-    if not page.screen:
+    if page.screen not in MIRRORED:
         return NO_PAGE
-    if page.screen == "lab" and cast("LabView", app.get_view()).shows_own_result:
-        return NO_RESULT
-    return NO_DIALOG if app.screen.is_modal else FOLLOWS
+    if MIRRORED[page.screen] and getattr(stage, "shows_own_result", True):
+        return MIRRORED[page.screen]
+    setting = SETTINGS.get(page.screen)
+    if setting and getattr(page, setting.field) != getattr(find_selection(app), setting.field):
+        return setting.warning
+    return ""
 
 
 def _find_page(app: WalletProgram) -> Location:
-    """Return the view on screen, or the page if the current caption was written on it."""
-    if all(screen.is_modal for screen in app.screen_stack[1:]):
-        return Location(app.get_view_name())
+    """Return the view on screen, or the page if the current caption was written on it, with its setting."""
+    screen = name_screen(app)
+    if screen not in PAGES and screen not in SETTINGS:
+        return Location(screen)
     session = app.run_shown
     slides = list_slides(session)
-    begun = count_reached(session, slides) + session.is_on_way
-    captioned = read_location(slides[begun - 1]) if begun else Location()
-    shown = find_selection(app)
-    if shown.screen not in PAGES or shown.screen != captioned.screen:
+    begun = slides[: count_reached(session, slides) + session.is_on_way]
+    if screen not in PAGES:
+        layouts = (found.layout for found in map(read_location, reversed(begun)) if found.screen == screen)
+        first: str = session.simulation.scenario.view.layout  # type: ignore[attr-defined]  # built from a scenario
+        return Location(screen, layout=next(filter(None, layouts), first))
+    captioned = read_location(begun[-1]) if begun else Location()
+    if screen != captioned.screen:
         return Location()
-    if not PAGES[shown.screen].kinds:  # it is about the whole run
-        return Location(shown.screen)
-    return Location(shown.screen, shown.subject) if shown.subject == captioned.subject else Location()
+    if not PAGES[screen].kinds:  # it is about the whole run
+        return Location(screen)
+    page = Location(screen, captioned.subject)
+    if find_selection(app).subject != page.subject or not can_show(app, page):
+        return Location()
+    setting = SETTINGS.get(screen)
+    return page if setting is None else replace(page, **{setting.field: getattr(captioned, setting.field)})

@@ -3,6 +3,7 @@
 from typing import Final
 
 from app.base.entities import Entity
+from app.run.address_holders import Holders
 from app.run.futures.undoing import (
     ONLY_HERE,
     Undoing,
@@ -69,7 +70,8 @@ async def undo_selected(app: WalletProgram) -> None:
         if isinstance(screen, RunScreen):
             screen.release_clock()
     app.action_go(app.get_view_name())  # the payment's pages have nothing more to show
-    if await app.branch_before(undoing.kept, f"without {payment}"):
+    public = Holders(app.world, name_code=app.contract_lookup.name_code)  # an audience sees the future's name
+    if await app.branch_before(undoing.kept, f"without {name_undone_payment(undoing, public)}"):
         way = describe_way(app, "run.futures")
         text = f"In this future, {payment} was never signed. Press {way} to return to {left}. {ONLY_HERE}"
         app.show_notice(text, lasts_s=NOTICE_S)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Protocol
 
-from app.base.storage.paths import get_home
+from app.base.storage.paths import NOWHERE, get_home
 from app.terminal.shell.program import Program
 
 if TYPE_CHECKING:
@@ -54,12 +54,13 @@ class WalletProgram(Program):
 
     @cached_property
     def keystore(self) -> "Keystore":
-        """The selected wallet."""
+        """The selected wallet. Labels, contacts and the other wallets are in its folder, and an audience has none."""
         from app.base.storage.keystore import Keystore
         from app.base.storage.wallet_files import choose_path
 
+        folder = NOWHERE if self.is_for_audience else get_home()
         auto_lock_s = 60.0 * int(self.settings["auto_lock_min"] or 15)
-        return Keystore(choose_path(get_home(), self.settings), auto_lock_s=auto_lock_s, on_notice=self.show_notice)
+        return Keystore(choose_path(folder, self.settings), auto_lock_s=auto_lock_s, on_notice=self.show_notice)
 
     @cached_property
     def wallets(self) -> "Wallets":

@@ -14,6 +14,7 @@ from textual.widget import Widget
 
 from app.terminal.widgets.key_hints import KeyHints
 from app.terminal.widgets.phase import Phased
+from app.terminal.widgets.top_line import TopLine
 
 MARGIN_COLUMNS: Final = 10
 MARGIN_ROWS: Final = 3
@@ -72,7 +73,9 @@ class Modal(Phased, ModalScreen[ScreenResultType]):
 
         Notices come and go while the user aims at the box, so it gives way only to those that would cover it.
         """
-        x, y, width, wanted_rows = box.region.translate(box.offset)
+        top_rows = sum(isinstance(child, TopLine) for child in self.children)
+        window = window.with_height(window.height - top_rows)
+        x, y, width, wanted_rows = box.region.translate(box.offset - (0, top_rows))
         if self.styles.align_vertical == "middle":
             y = (window.height - wanted_rows) // 2  # Textual centres it above the notices
         key_rows = 0 if wanted_rows >= window.height else self._count_key_rows()
@@ -81,7 +84,7 @@ class Modal(Phased, ModalScreen[ScreenResultType]):
         y, height = _fit_span(y, wanted_rows, window.height - key_rows, margin)
         if y + height > window.height - notice_rows:
             y, height = _fit_span(y, wanted_rows, window.height - notice_rows, margin)
-        return box._replace(region=Region(x, y, width, height), offset=Offset(), margin=Spacing())
+        return box._replace(region=Region(x, top_rows + y, width, height), offset=Offset(), margin=Spacing())
 
     def _count_key_rows(self) -> int:
         pages = [screen for screen in self.app.screen_stack if not screen.is_modal]

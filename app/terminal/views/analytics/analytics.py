@@ -295,6 +295,11 @@ class AnalyticsView(Panels, View):
 
         self.app.push_screen(PortfolioPage())
 
+    @property
+    def shows_own_result(self) -> bool:
+        """Whether the grades have other weights than on a second screen."""
+        return self._weights != WEIGHTS
+
     def action_weights(self) -> None:
         """Edit the weights of the grades for this session."""
 

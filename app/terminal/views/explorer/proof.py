@@ -60,6 +60,11 @@ class ProofPage(PageScreen):
         has_tree = self._proof is not None and bool(self._proof.levels)
         return [*super().get_panels(), Panel(self.query_one(MerkleTree), "Merkle tree", has_tree)]
 
+    @property
+    def shows_own_result(self) -> bool:
+        """Whether a digit is changed, which a second screen doesn't show."""
+        return self._is_changed
+
     def action_change(self) -> None:
         """Change a digit of the document, or undo the change."""
         if self._proof is None:

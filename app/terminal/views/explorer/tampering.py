@@ -269,6 +269,11 @@ class TamperPage(Panels, RunScreen):
         """Edit the block under the cursor."""
         self.action_edit()
 
+    @property
+    def shows_own_result(self) -> bool:
+        """Whether the copy is edited, which a second screen doesn't show."""
+        return self._copy is not None and self._copy.is_changed
+
     def get_subject(self) -> Entity | None:
         """Return the network's block at the selected height."""
         return None if self._copy is None else Entity("block", self._copy.records[-1].get_ancestor(self._height).hash)

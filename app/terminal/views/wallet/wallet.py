@@ -486,6 +486,11 @@ class WalletView(Panels, View):
     def action_label(self) -> None:
         self.history.ask_label()
 
+    @property
+    def shows_own_result(self) -> bool:
+        """Whether the history is searched, which a second screen doesn't show."""
+        return bool(self.history.words)
+
     def action_filter(self) -> None:
         self.history.ask_words()
 

@@ -16,7 +16,7 @@ from app.run.saves.starting import Source, build_session, read_shipped_scenario
 from app.run.session import Session
 from app.terminal.audience import Audience
 from app.terminal.timeline.locations import name_screen
-from app.timeline.locations import Location, put_location
+from app.timeline.locations import Location, put_location, read_location
 from app.timeline.slides import find_slide
 from chain.replay import Bookmark
 from chain.scenario import build
@@ -144,3 +144,27 @@ def test_a_copied_caption_keeps_its_protocol_when_the_original_is_edited():
     future.bookmarks.replace_all(original.bookmarks)
     original.bookmarks.replace(caption, replace(caption, name="Both go on", note="Ask why"))
     assert future.list_protocols() == original.list_protocols()
+
+
+async def test_an_added_caption_follows_the_edited_one_also_in_the_save(tmp_path):
+    story = build_session("quiet", 1, None)
+    story.simulation.run_until(10 * SECOND)
+    for name, screen in (("First", "network"), ("Second", "wallet"), ("Third", "network")):
+        story.bookmarks.add(put_location(Bookmark(5 * SECOND, name, f"{name} note"), Location(screen)))
+    save_session(Saves(get_saves()), story, "talk")
+    async with play(tmp_path, (120, 36), ("network", "wallet")) as player:
+        player.app.open_run(Source("save", "talk", is_presented=True))
+        await player.until(lambda: player.session.replay is not None)
+        for name in ("First", "Second"):
+            await player.press("pagedown")
+            await player.until(lambda name=name: (slide := find_slide(player.session)) and slide.name == name)
+        await player.press(*in_menu("Bookmark"), "E")
+        await player.click("Add another")
+        await player.press("N", "enter")
+    saved = build_session(None, None, Saves(get_saves()).read("talk")).bookmarks
+    assert [(caption.name, caption.note, read_location(caption).screen) for caption in saved] == [
+        ("First", "First note", "network"),
+        ("E", "Second note", "wallet"),
+        ("N", "", "wallet"),
+        ("Third", "Third note", "network"),
+    ]

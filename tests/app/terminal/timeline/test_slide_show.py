@@ -167,8 +167,8 @@ async def test_the_command_edits_the_caption_on_screen_and_hides_its_note_from_t
         await pilot.press("D", "enter", *in_menu("Presenter mode"))
         assert [(bookmark.name, bookmark.note) for bookmark in session.bookmarks] == [
             ("C", "psst"),
-            ("B", ""),
             ("D", ""),
+            ("B", ""),
         ]
 
 
