@@ -1,4 +1,4 @@
-"""A line that the application puts in the first row of any screen, without that screen's help."""
+"""A line that the application puts at the top of any screen, without that screen's help."""
 
 from typing import Any
 
@@ -6,6 +6,7 @@ from textual.app import App
 from textual.screen import Screen
 from textual.widgets import Static
 
+from app.terminal.widgets.header import HeaderBar
 from app.terminal.widgets.internals import list_screens
 
 
@@ -13,24 +14,33 @@ class TopLine(Static):
     """It takes its row from a page. Over a dialog it takes none, and the box keeps clear of it (``Modal``)."""
 
     DEFAULT_CSS = """
-    TopLine { split: top; height: 1; padding: 0 1; background: $background; color: $muted; text-wrap: nowrap; }
+    TopLine { height: 1; padding: 0 1; background: $background; color: $muted; text-wrap: nowrap; }
+    TopLine.-first { split: top; }
     TopLine.-over { layer: top-line; }
     TopLine.-warning { background: $warning; color: auto; text-style: bold; }
     """
 
-    def __init__(self, screen: Screen[Any]) -> None:
-        super().__init__(markup=False, classes="-over" if screen.is_modal else "")
+
+def _mount_line(screen: Screen[Any]) -> TopLine:
+    """Add the line below a screen's header, or else in its first row."""
+    header = next((child for child in screen.children if isinstance(child, HeaderBar)), None)
+    line = TopLine(markup=False)
+    line.set_class(header is None, "-first")
+    line.set_class(screen.is_modal, "-over")
+    screen.mount(line, after=header)
+    return line
 
 
 def show_top_line(app: App[Any], text: str, *, is_warning: bool) -> None:
-    """Show a text on all open screens."""
+    """Show a text on the top screen. Those below keep an empty row for it."""
     for screen in app.screen_stack:
         line = next((child for child in screen.children if isinstance(child, TopLine)), None)
         if line is None and screen.is_mounted:
-            screen.mount(line := TopLine(screen))
-        if line is not None and line.content != text:
-            line.set_class(is_warning, "-warning")
-            line.update(text)
+            line = _mount_line(screen)
+        shown = text if screen is app.screen else ""
+        if line is not None and line.content != shown:
+            line.set_class(is_warning and bool(shown), "-warning")
+            line.update(shown)
 
 
 def remove_top_line(app: App[Any]) -> None:

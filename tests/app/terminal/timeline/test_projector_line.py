@@ -34,7 +34,7 @@ def home(tmp_path, monkeypatch):
 
 
 def read_line(presenter):
-    return presenter.text.partition("\n")[0].strip()
+    return next((row.strip() for row in presenter.text.splitlines()[:2] if "The projector" in row), "")
 
 
 def describe_page(app):
@@ -42,7 +42,7 @@ def describe_page(app):
 
 
 async def check_line(presenter, projector, title):
-    await presenter.until(lambda: read_line(presenter).startswith("The projector"), title)
+    await presenter.until(lambda: read_line(presenter), title)
     await projector.until(
         lambda: read_line(presenter) != FOLLOWS or describe_page(presenter.app) == describe_page(projector.app), title
     )
