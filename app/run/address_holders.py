@@ -200,7 +200,15 @@ class Holders:
         """Return the holder's name, or else the shortened address; a dash for None."""
         if address is None:
             return "–"
-        return self._find_name(address) or self.shorten(address)
+        return self._find_name(address) or self.name_contract(address) or self.shorten(address)
+
+    def name_contract(self, address: Address, cells: int | None = None) -> str:
+        """Return the name of a deployed contract without a holder. Only ``NamingHolders`` know any."""
+        return ""
+
+    def search_contracts(self, text: str) -> list[Address]:
+        """Return the deployed contracts that match a text. Only ``NamingHolders`` know any."""
+        return []
 
     def _find_name(self, address: Address) -> str:
         if self.is_in_full:
@@ -216,7 +224,7 @@ class Holders:
         if not isinstance(action, Call):
             return clean(self._name_code(action), 40) or "a contract"
         holder = self.get(action.contract)
-        name = holder.name if holder else clean(self._name_code(action), 40)
+        name = holder.name if holder else self.name_contract(action.contract) or clean(self._name_code(action), 40)
         return name or self.shorten(action.contract)
 
     def describe_long(self, address: Address | None) -> str:
@@ -225,6 +233,8 @@ class Holders:
             return "–"
         if name := self._find_name(address):
             return f"{name} · {self.shorten(address)}"
+        if name := self.name_contract(address):
+            return f"{self.write(address)} · {name}"  # a narrow place cuts the name, which proves nothing
         return self.write(address)
 
     def write(self, address: Address) -> str:

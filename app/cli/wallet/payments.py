@@ -32,6 +32,7 @@ from app.views.wallet.balances import AccountView
 from app.views.wallet.batch_payments import FindAddress, ParsedPayments, check_fits_block, parse_payments
 from app.views.wallet.payment_history import GetLabel, build_csv, describe_other, filter_payments, unfold
 from app.views.wallet.payments import Payments, build_action
+from app.views.wallet.preview import build_naming_holders
 from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput
 from chain.ledger.actions import Transfer, check_memo
@@ -66,7 +67,8 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
     views = {row.id: row.view for row in rows if isinstance(row, Payment)}
     income = [row for row in rows if isinstance(row, Income)]
     fields = _list_entries(found, rows, get_label) if as_json else []
-    table = [(format_clock(row.time_us), *_describe_row(row, holders)) for row in rows]
+    shown = build_naming_holders(service)
+    table = [(format_clock(row.time_us), *_describe_row(row, shown)) for row in rows]
     unsettled = (view for view in views.values() if view.trouble or view.is_waiting)
     reasons = [f"{format_clock(view.submission.submitted_us)} {view.state}: {describe_why(view)}" for view in unsettled]
     reasons += (
@@ -226,7 +228,7 @@ def send_coins(
         check_memo(memo)
         transfers = [replace(payment, memo=payment.memo or memo) for payment in reading.payments]
         check_fits_block(transfers, run.read_ledger())
-        print_list(transfers, reading.warnings, wallets.get_holders(open_run().world))
+        print_list(transfers, reading.warnings, build_naming_holders(open_run()))
         action = build_action(transfers)
     else:
         action = _build_transfer(to, amount, memo, run.read_ledger(), find_address)

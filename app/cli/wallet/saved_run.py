@@ -18,6 +18,7 @@ from app.cli.scenario_options import protocol_file_option
 from app.cli.sources import is_path, note_if_last, open_saves_for, read_save, run_to
 from app.run.address_holders import Holders
 from app.run.bookmarks import Bookmarks
+from app.run.contracts.names import is_whole_name
 from app.run.destroying import Request, write_save
 from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.run.payments.transaction_words import describe_why
@@ -28,13 +29,14 @@ from app.run.sharing import is_line
 from app.run.snapshots.run_cache import cache_run
 from app.run.tag import read_tag
 from app.views.wallet.payments import Payments
+from app.views.wallet.preview import build_naming_holders
 from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput, InvalidReplay
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.ledger.transaction import SignedTransaction
 from chain.replay import read
 from chain.units import Address, TimeUs, parse_span
-from chain.wallet.address import encode_address
+from chain.wallet.address import encode_address, is_address
 from chain.wording import describe_unknown_node
 
 WAIT_S = 600
@@ -153,7 +155,14 @@ class SavedRun(NamedTuple):
 
 def find_payee(wallets: Wallets, open_run: Callable[[], Payments], text: str) -> Address:
     """Resolve an address or a name. The run is opened only for a name that the wallet doesn't know."""
-    return wallets.find_address(text, lambda name: Holders(open_run().world).find(name))
+
+    def find_in_run(name: str) -> Address | None:
+        payments = open_run()
+        return Holders(payments.world).find(name) or build_naming_holders(payments).contracts.find(name, is_whole=True)
+
+    if is_address(text) and is_whole_name(text):  # a token may be called “0x…”
+        return find_in_run(text) or wallets.find_address(text)
+    return wallets.find_address(text, find_in_run)
 
 
 class NodeType(click.IntRange):

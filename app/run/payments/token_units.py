@@ -16,8 +16,8 @@ from app.run.payments.tokens import Token
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN_SYMBOL, Address
 
-_TAG: Final = "@"
-_TAG_LETTERS: Final = 4
+TAG: Final = "@"
+TAG_LETTERS: Final = 4
 _SAME_SHAPES: Final = str.maketrans("01l", "oii")
 COIN_UNITS: Final = ("", COIN_SYMBOL.casefold())
 
@@ -32,12 +32,12 @@ def assign_units(tokens: tuple[Token, ...], ledger: LedgerParameters) -> Mapping
 
 def choose_units(symbols: tuple[str, ...], addresses: tuple[str, ...]) -> tuple[str, ...]:
     """Return a unit for each of an account's tokens."""
-    letters = next(size for size in count(_TAG_LETTERS) if len({text[-size:] for text in addresses}) == len(addresses))
+    letters = next(size for size in count(TAG_LETTERS) if len({text[-size:] for text in addresses}) == len(addresses))
     units = []
     for index, (symbol, address) in enumerate(zip(symbols, addresses, strict=True)):
         others = (*COIN_UNITS, *symbols[:index], *symbols[index + 1 :])
-        is_unclear = _TAG in symbol or any(are_alike(symbol, other) for other in others)
-        units.append(f"{symbol}{_TAG}{address[-letters:]}" if is_unclear else symbol)
+        is_unclear = TAG in symbol or any(are_alike(symbol, other) for other in others)
+        units.append(f"{symbol}{TAG}{address[-letters:]}" if is_unclear else symbol)
     return tuple(units)
 
 
@@ -45,11 +45,11 @@ def are_alike(symbol: str, other: str) -> bool:
     """Return whether one symbol may be taken for the other. In doubt it may, which only makes a unit longer."""
     return any(
         len(first) == len(second) and all(map(_are_confusable, first, second))
-        for first, second in product(_list_shapes(symbol), _list_shapes(other))
+        for first, second in product(list_shapes(symbol), list_shapes(other))
     )
 
 
-def _list_shapes(symbol: str) -> list[str]:
+def list_shapes(symbol: str) -> list[str]:
     """Return the letters that a reader notices, with and without the digits that could belong to the amount."""
     folded = fold_name(symbol).casefold()
     letters = "".join(letter for letter in folded if unicodedata.category(letter)[0] in "LNS")

@@ -2,14 +2,22 @@
 
 from app.base.storage.accounts import WalletAccount
 from app.run.address_holders import Holders, has_ethereum_addresses, write_address
+from app.run.contracts.names import NamingHolders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.wallet.wallet import get_kind
 from chain.ledger.parameters import LedgerParameters
 from chain.simulation.world import World
 
 
-def get_holders(app: WalletProgram, world: World) -> Holders:
-    """Return the address names for a world."""
+def get_holders(app: WalletProgram, world: World) -> NamingHolders:
+    """Return the address names for a world, with those of its contracts at the moment shown."""
+    session = app.session
+    at_us = session.cursor_us if session is not None and session.simulation.world is world else world.now_us
+    return NamingHolders(get_plain_holders(app, world), at_us, app.own_addresses)
+
+
+def get_plain_holders(app: WalletProgram, world: World) -> Holders:
+    """Return the address names without those of deployed contracts, as for an export."""
     kinds = {account.address: get_kind(account) for account in app.wallets.get_all()}
     labels = app.wallets.get_labels()
     if author := app.authors_account:

@@ -78,8 +78,10 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
     def name(label: str, address: Address) -> list[Row]:
         holder = holders.get(address)
         named: list[Row] = [(label, [(holder.name, "strong"), (f"  {holder.kind}", "muted")])] if holder else []
+        if contract := holders.name_contract(address):
+            named = _build_row(label, contract)
         written = holders.write(address) if is_ethereum else group_address(holders.write(address))
-        rows = [*named, *_build_row("" if holder else label, written, "accent")]
+        rows = [*named, *_build_row("" if named else label, written, "accent")]
         if transaction.is_ethereum and not is_ethereum:  # to compare with the input
             rows.append(("", [(encode_ethereum_address(address), "accent")]))
         return rows
@@ -95,7 +97,8 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
     amount_label = "amount" if payments else "coins"
     if (transfer := read_transfer(action)) and (token := _find_held_token(app, transaction)):
         rows += name("to", transfer.recipient)
-        rows.append(("token", [(token.name or token.unit, "text"), ("  you call its transfer", "muted")]))
+        token_name = holders.name_contract(token.address) or token.name or token.unit
+        rows.append(("token", [(token_name, "text"), ("  you call its transfer", "muted")]))
         rows += _build_row("", holders.write(token.address))
         amount = token.format(transfer.amount)
         amount_label = "amount"

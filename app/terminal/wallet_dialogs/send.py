@@ -1,8 +1,8 @@
 """The send form, with a preview of the balance and errors shown while typing.
 
 It produces a ``PaymentRequest``; the wallet view builds the draft, asks for the password and submits it. ``to`` accepts
-an address, a payment link, or the name of a contact, an account or a simulated user. ``amount`` is in coins, unless
-it ends with the unit of one of the account's tokens.
+an address, a payment link, or the name of a contact, an account or a simulated user, or else the whole name of a
+deployed contract. ``amount`` is in coins, unless it ends with the unit of one of the account's tokens.
 """
 
 from collections.abc import Callable
@@ -26,6 +26,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, wrap
 from app.run.address_holders import fold_name, write_address, write_short_address
 from app.run.advice import explain_mistake
+from app.run.contracts.names import is_whole_name
 from app.run.faults.healing import can_heal
 from app.run.payments.fee_estimates import FeeChoice
 from app.run.payments.outlook import Outlook
@@ -33,6 +34,7 @@ from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TAB_BINDINGS
 from app.terminal.wallet_dialogs.dialogs import Recipient, RecipientDialog
+from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, FeePicker, Line, Lines
 from app.terminal.widgets.buttons import ENTER, KeyButton
@@ -137,6 +139,8 @@ class SendForm(Vertical):
     amount_field = getters.query_one("#send-amount", Input)
     memo_field = getters.query_one("#send-memo", Input)
     recipients: tuple[Recipient, ...] = ()
+    _entered_contract: Recipient | None = None
+    """The contract that the recipient's field meant when it was last read, under the name that was typed."""
     balance: Balance | None = None
     holdings: tuple[Holding, ...] = ()
     _coin_fees: tuple[FeeChoice, ...] = ()
@@ -251,6 +255,7 @@ class SendForm(Vertical):
         """Update recipient, expected wait, resulting balances and errors."""
         if not self._coin_fees:
             return
+        self._keep_contract()
         request, problem = self.read()
         gas = request.choice if request else self._coin_fees[0]  # a token's transfer needs more than a payment
         self.fees.show(tuple(replace(fee, gas_limit=gas.gas_limit, gas_used=gas.gas_used) for fee in self._coin_fees))
@@ -267,9 +272,30 @@ class SendForm(Vertical):
             line.update(Content(text))
         self.query_one("#send-review", Button).disabled = bool(self.hindrance)  # the line next to it says why
 
+    def _keep_contract(self) -> None:
+        """Let the contract that was entered stay the recipient, even if its name no longer means it."""
+        text = self.to_field.value.strip()
+        before = self._entered_contract
+        now = self.find(text) or self._find_contract(text)
+        if before is not None and before.name == text and (now is None or now.address != before.address):
+            name = get_holders(self.app, self.app.world).name_contract(before.address)
+            self.to_field.value = text = name or write_address(before.address, self.app.ledger)
+        self._entered_contract = None if self.find(text) else self._find_contract(text)
+
+    def _find_contract(self, text: str) -> Recipient | None:
+        """Return the deployed contract with this whole name."""
+        with suppress(ChainroomError):
+            if is_whole_name(text) and (address := self._read_contract(text)):
+                return Recipient(text, "contract", address)
+        return None
+
+    def _read_contract(self, text: str) -> Address | None:
+        """Raises ChainroomError if the text is only a part of a contract's name."""
+        return get_holders(self.app, self.app.world).contracts.find(text, is_whole=True)
+
     def _describe_recipient(self) -> Line:
         text = self.to_field.value.strip()
-        known = self.find(text)
+        known = self.find(text) or self._entered_contract
         if known is not None:
             short = write_short_address(known.address, self.app.ledger)
             kind = f"  {known.kind}"
@@ -395,6 +421,8 @@ class SendForm(Vertical):
             return recipient, self.get_name(recipient)
         if self._is_sender(text):
             raise ChainroomError(f"{self.sender} is the sender. {self._advise_on_sender(text, key)}")
+        if is_whole_name(text) and (contract := self._read_contract(text)):
+            return contract, text
         if not is_address(text):
             names = {recipient.name.casefold(): recipient.name for recipient in self.recipients}
             near = [other.name for other in self.recipients if fold_name(other.name).startswith(fold_name(text))]
@@ -403,6 +431,8 @@ class SendForm(Vertical):
                 raise ChainroomError(
                     f"'{clean(text, 20)}' matches {len(near)} names: {choices} Press {key} for a list."
                 )
+            if not near:
+                self._read_contract(text)  # its error has the whole name
             near = near or [names[match] for match in get_close_matches(text.casefold(), names)]
             hint = f"Did you mean {', '.join(near)}?" if near else f"Press {key} for a list."
             raise ChainroomError(f"There is no recipient '{clean(text, 20)}'. {hint}")
@@ -490,7 +520,7 @@ class SendForm(Vertical):
     def _find_completion(self, typed: str) -> str | None:
         """Return the only name that begins with a text; None if the text is already a name, or fits several."""
         text = fold_name(typed)
-        if not text or self.find(typed) is not None or self._is_sender(text):
+        if not text or self.find(typed) is not None or self._is_sender(text) or self._find_contract(typed):
             return None
         begun = [recipient for recipient in self.recipients if fold_name(recipient.name).startswith(text)]
         begun = [recipient for recipient in begun if not recipient.wallet] or begun  # other wallets come last

@@ -61,7 +61,7 @@ def build_address_page(simulation: Simulation, holders: Holders, address: Addres
     is_used = bool(history) or index.is_used(address, at_us)
     contract = get_deployed(world, address, at_us, get_library(), holders)
     known = contract if contract and contract.artifact else holder
-    name = known.name if known else holders.shorten(address)
+    name = holders.name_contract(address) or (known.name if known else holders.shorten(address))
     kind: HolderKind | None = None
     if holder:
         kind = holder.kind

@@ -57,10 +57,11 @@ def build_rich_list(simulation: Simulation, holders: Holders, at_us: TimeUs) -> 
     def build_row(index: int) -> tuple[Cell, ...]:
         balance, address = ranked[index]
         holder = holders.get(address)
+        unknown = "contract" if holders.name_contract(address) else "unknown"
         return (
             Cell(format_count(index + 1), "muted"),
             Cell(holders.describe(address), "accent"),
-            Cell(holder.kind if holder else "unknown", "muted"),
+            Cell(holder.kind if holder else unknown, "muted"),
             Cell(format_amount(balance, world.setup.ledger, 4), "strong"),
             Cell(f"{balance * 10_000 // total / 100:.2f} %"),
         )

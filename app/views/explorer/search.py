@@ -18,7 +18,7 @@ from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical, get_node_head, name_block
 from app.run.blocks.index import PrefixIndex, RunIndex, get_block, get_index, get_submitted
 from app.run.contracts.contracts import get_deployed, get_library
-from app.run.payments.tokens import list_tokens
+from app.run.payments.tokens import Token, list_tokens
 from app.views.explorer.pages import LISTS
 from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord
@@ -65,6 +65,8 @@ class SearchResult(NamedTuple):
     title: str
     note: str
     tone: Tone = "text"
+    keywords: str = ""
+    """What it is ranked by, if not by its title."""
 
 
 class SearchResults(NamedTuple):
@@ -86,7 +88,7 @@ def search(world: World, holders: Holders, text: str, at_us: TimeUs) -> SearchRe
             results.setdefault(result.entity, result)
     if not results:
         return SearchResults((), explain_nothing(world, query, at_us))
-    ranked = sorted(results.values(), key=lambda result: not begins_with(result.title, query))
+    ranked = sorted(results.values(), key=lambda result: not begins_with(result.keywords or result.title, query))
     found = tuple(ranked[:MAX_RESULTS])
     more = " or more; type more to narrow the search" if len(results) >= MAX_RESULTS else ""
     return SearchResults(found, f"{plural(len(found), 'match', 'matches')}{more}")
@@ -147,7 +149,7 @@ def _build_holder(world: World, holders: Holders, address: Address, at_us: TimeU
     contract = get_deployed(world, address, at_us, get_library(), holders)
     balance = world.ledger.state(get_canonical(world, at_us).hash).get_account(address).balance
     known = holder or contract
-    name = known.name if known else ""
+    name = holders.name_contract(address) or (known.name if known else "")
     title = f"{name} {holders.shorten(address)}".lstrip()
     kind = "contract" if contract else "unknown holder"
     if holder:
@@ -227,17 +229,31 @@ def _find_addresses(index: RunIndex, query: str, at_us: TimeUs) -> list[Address]
     return list(islice(alike, MAX_RESULTS))
 
 
-def _find_tokens(world: World, _holders: Holders, query: str, at_us: TimeUs) -> list[SearchResult]:
+def _find_tokens(world: World, holders: Holders, query: str, at_us: TimeUs) -> list[SearchResult]:
     """Return the tokens whose symbol or name contains the query, exact matches first."""
     found = [
         token for token in list_tokens(world, at_us) if query in token.symbol.lower() or query in token.name.lower()
     ]
     found.sort(key=lambda token: query not in (token.symbol.lower(), token.name.lower()))
-    note = "token · contract"
-    return [
-        SearchResult(entity=Entity("address", token.address), mark="◈", title=token.title, note=note, tone="accent")
-        for token in found[:MAX_RESULTS]
-    ]
+    return [_build_token(holders, token) for token in found[:MAX_RESULTS]]
+
+
+def _build_token(holders: Holders, token: Token) -> SearchResult:
+    name = holders.name_contract(token.address)
+    return SearchResult(
+        entity=Entity("address", token.address),
+        mark="◈",
+        title=name or token.title,
+        note=f"{token.unit} · token · contract" if name else "token · contract",
+        tone="accent",
+        keywords=token.title,
+    )
+
+
+def _find_contracts(world: World, holders: Holders, query: str, at_us: TimeUs) -> list[SearchResult]:
+    """Return the deployed contracts whose name, symbol or source contains the query."""
+    found = holders.search_contracts(query)[:MAX_RESULTS]
+    return [_build_holder(world, holders, address, at_us) for address in found]
 
 
 def _find_notes(world: World, holders: Holders, query: str, at_us: TimeUs) -> list[SearchResult]:
@@ -354,6 +370,7 @@ FINDERS: Final = (
     _find_tokens,
     _find_hashes,
     _find_lists,
+    _find_contracts,
     _find_events,
 )
 """Search functions in order of priority."""

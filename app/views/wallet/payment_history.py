@@ -123,6 +123,7 @@ def build_entry(
     promise: Promise,
     is_cramped: bool = False,
     parts: Mapping[Address, str] = NO_LABELS,
+    name_cells: int | None = None,
 ) -> Entry:
     """Return a payment as a row of the figure. A cramped one has only the progress."""
     view = payment.view
@@ -131,8 +132,10 @@ def build_entry(
     label = label or ("" if payment.memo and other.endswith(payment.memo) else payment.memo)  # "← faucet"
     if _is_deed(payment):  # the verb would leave no room for the contract's name
         phrase = describe_action(payment.action, holders)
-        other = f"⇢ {phrase.object}"
+        other = f"⇢ {_name_contract(payment, holders, name_cells) or phrase.object}"
         label = label or name_approval(payment.view, holders) or phrase.verb
+    elif contract := _name_contract(payment, holders, name_cells):
+        other = f"{other[0]} {contract}"
     elif payment.other is not None and payment.other in parts and not payment.is_own:
         other = f"{other[0]} {parts[payment.other]}"
     change = format_change(payment, holders.ledger, 2 if is_narrow else 4)
@@ -196,13 +199,22 @@ def _is_deed(payment: Payment) -> bool:
     return payment.is_outgoing and not payment.tokens and not payment.action.get_payments()
 
 
+def _name_contract(payment: Payment, holders: Holders, cells: int | None = None) -> str:
+    """Return the name of the contract that a row pays, calls or creates; empty if there is none."""
+    address = payment.action.recipient if _is_deed(payment) else payment.other
+    if _is_deed(payment) and isinstance(payment.action, Create):
+        receipt = payment.view.receipt
+        address = None if receipt is None else receipt.created
+    return "" if address is None else holders.name_contract(address, cells)
+
+
 def describe_other(payment: Payment, holders: Holders) -> str:
     """Return direction and counterparty: ``→ Omar``, ``← faucet``."""
     if payment.is_own:
         return "↺ yourself"
     if _is_deed(payment):
         phrase = describe_action(payment.action, holders)
-        return f"⇢ {phrase.verb} {phrase.object}"
+        return f"⇢ {phrase.verb} {_name_contract(payment, holders) or phrase.object}"
     arrow = "→" if payment.is_outgoing else "←"
     return f"{arrow} {holders.describe(payment.other)}"
 

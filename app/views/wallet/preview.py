@@ -1,7 +1,10 @@
 """The preview of a transaction that the user's wallet is about to sign."""
 
+from collections.abc import Collection
+
 from app.run.address_holders import Holders
 from app.run.blocks.index import get_index
+from app.run.contracts.names import NamingHolders
 from app.run.contracts.preview import build_preview
 from app.run.payments.signing_warnings import Preview, SigningWarning
 from app.run.payments.transaction_view import TransactionViews
@@ -10,18 +13,35 @@ from chain.ledger.transaction import Transaction
 from chain.units import Address
 
 
-def preview_in_wallet(payments: Payments, sender: Address, transaction: Transaction) -> Preview:
-    """Return the preview of a wallet's transaction, with its names and the history of all its accounts."""
+def build_naming_holders(payments: Payments) -> NamingHolders:
+    """Return a wallet's names, and those of deployed contracts."""
+    holders = payments.wallets.get_holders(payments.world)
+    return NamingHolders(holders, payments.session.cursor_us, _list_accounts(payments))
+
+
+def _list_accounts(payments: Payments) -> list[Address]:
+    return [account.address for account in payments.wallets.get_all() if not account.is_watch_only]
+
+
+def preview_in_wallet(
+    payments: Payments, sender: Address, transaction: Transaction, deployers: Collection[Address] = ()
+) -> Preview:
+    """Return the preview of a wallet's transaction, with its names and the history of all its accounts.
+
+    ``deployers`` are the accounts whose contracts count as the user's own, by default the wallet's.
+    """
     world = payments.world
     wallets = payments.wallets
+    holders = Holders(world, wallets.get_labels(), elsewhere=wallets.build_holders_elsewhere())
+    accounts = _list_accounts(payments)
     preview = build_preview(
         world,
         payments.node,
         payments.session.cursor_us,
         transaction,
         sender=sender,
-        holders=Holders(world, wallets.get_labels(), elsewhere=wallets.build_holders_elsewhere()),
-        accounts=[account.address for account in wallets.get_all() if not account.is_watch_only],
+        holders=NamingHolders(holders, payments.session.cursor_us, deployers or accounts),
+        accounts=accounts,
         known_tokens=[holding.token for holding in payments.list_holdings(sender)],
     )
     return preview._replace(warnings=(*_warn_of_rival(payments, sender, transaction), *preview.warnings))

@@ -9,7 +9,7 @@ from textual.content import Content
 from app.base.commands import name_key
 from app.base.text import clean
 from app.figures.wallet import Entry
-from app.run.address_holders import Holders
+from app.run.contracts.names import NamingHolders
 from app.run.payments.income import Income
 from app.run.payments.payment import Payment
 from app.run.protocols.finality import get_promise
@@ -17,7 +17,7 @@ from app.terminal.figures.wallet import measure_entry
 from app.terminal.shell.dialogs import build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, Values
 from app.terminal.views.wallet.figure import CRAMPED_CELLS, FRAME_CELLS, TIGHT_CELLS, PaymentRows
-from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.holders import get_holders, get_plain_holders
 from app.terminal.wallet_dialogs.manage import need_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.run_memory import OfRun
@@ -61,11 +61,13 @@ class PaymentHistory(PaymentRows):
         """Return the selected row."""
         return self.shown[self.cursor] if self.cursor < len(self.shown) else None
 
-    def show_payments(self, payments: Sequence[Payment | Income], holders: Holders, empty: str, width: int) -> None:
+    def show_payments(
+        self, payments: Sequence[Payment | Income], holders: NamingHolders, empty: str, width: int
+    ) -> None:
         """List the payments that the search finds. ``width`` includes the frame."""
         labels = self.app.wallets.labels
         is_narrow = width < 98
-        names = holders.labels, holders.elsewhere, holders.participants, labels.records
+        names = holders.labels, holders.elsewhere, holders.participants, holders.contracts, labels.records
         row_keys = [compute_row_key(payment) for payment in payments]
         key = (row_keys, empty, width, self.words, names)
         if key == self._built_from:
@@ -93,7 +95,14 @@ class PaymentHistory(PaymentRows):
                 return build_income_entry(row, holders.ledger, is_narrow=is_narrow, is_cramped=is_cramped)
             label = labels.get_transaction_label(row.id)
             return build_entry(
-                row, holders, label, parts=parts, is_narrow=is_narrow, promise=promise, is_cramped=is_cramped
+                row,
+                holders,
+                label,
+                parts=parts,
+                is_narrow=is_narrow,
+                promise=promise,
+                is_cramped=is_cramped,
+                name_cells=party_cells - ARROW_CELLS,
             )
 
         self.show(len(shown), build_row, cursor)
@@ -140,7 +149,8 @@ class PaymentHistory(PaymentRows):
             holders = get_holders(self.app, payments.world)
             get_label = self.app.wallets.labels.get_transaction_label
             found = payments.compute_account(address, sys.maxsize).list_history()  # the screen lists only the newest
-            return build_csv(filter_payments(found, self.words, holders, get_label), holders, get_label)
+            rows = filter_payments(found, self.words, holders, get_label)
+            return build_csv(rows, get_plain_holders(self.app, payments.world), get_label)
 
         which = f"only the payments with “{clean(self.words, 30)}”. To export them all, clear the search"
         contents = which if self.words else "all of this account's payments"
