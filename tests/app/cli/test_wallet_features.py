@@ -24,7 +24,7 @@ from chain.ledger.multisig import build_policy
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.ledger.transaction import Transaction
 from chain.units import Address
-from chain.wallet.address import decode_address
+from chain.wallet.address import decode_address, encode_address
 from chain.wallet.derivation import derive_key
 from chain.wallet.mnemonic import check_phrase, to_seed
 from tests.app.run.payments.test_token_payments import call, deploy
@@ -508,3 +508,18 @@ def test_the_history_has_tokens_apart_from_the_coins(do: Do, restored: str) -> N
     assert [(tokens["token"], tokens["amount"], tokens["decimals"]) for tokens in entry["tokens"]] == [("PZZ", 250, 2)]
     [row] = csv.DictReader(do("history", "--run", "pizza", "--csv", "-").splitlines()[:2])
     assert (row["change"], row["token"], row["token_change"]) == ("0", "PZZ", "2.5")
+
+
+def test_a_contract_is_paid_only_by_its_whole_name(
+    do: Do, chainroom: Chainroom, check_failure: CheckFailure, restored: str
+) -> None:
+    payer = Payer()
+    token = deploy(payer, build_create(load_artifact("token"), ("0xPizza", "PZZ", 2, 1000)))
+    payer.include(payer.send(Transfer(decode_address(restored), 10**10)))
+    Saves(get_saves()).write("pizza", build_document(Session(payer.simulation)))
+    name = f"0xPizza@{encode_address(token)[-4:]} (token)"
+    options = ("1", "--run", "pizza", "--for", "0s", "--password-stdin")
+    check_failure(chainroom("wallet", "send", "PZZ", *options, stdin=PASSWORD), name)
+    assert f"sent 1 CR to {encode_address(token)}" in do("send", name, *options, stdin=PASSWORD)
+    assert f"→ {name}" in do("history", "--run", "pizza")
+    assert "Pizza" not in do("history", "--run", "pizza", "--json") + do("history", "--run", "pizza", "--csv", "-")

@@ -1,0 +1,59 @@
+"""The names of deployed contracts in Send, in reviews and in the history."""
+
+from pathlib import Path
+
+from app.run.contracts.calls import build_create
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.wallet_dialogs.holders import get_holders
+from chain.contracts.library import load_artifact
+from chain.units import Address
+from chain.wallet.address import encode_address, shorten_address
+from tests.helpers.wallet_player import Player, play_with_coins
+
+
+async def deploy_waffle(player: Player) -> Address:
+    payments = player.app.payments
+    action = build_create(load_artifact("token"), ("Waffle", "WAF", 2, 1000))
+    payments.submit(payments.sign(payments.prepare(player.app.account, action, gas_limit=700_000)))
+    await player.advance(1)
+    await player.advance_until(lambda: not player.wallet.view.balance.committed)
+    return get_holders(player.app, player.app.world).contracts.list_all()[-1].address
+
+
+async def test_send_takes_only_the_whole_name_and_warns_as_of_a_stranger(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path, (120, 36)) as player:
+        token = await deploy_waffle(player)
+        form = player.wallet.form
+        await player.see("⇢ Waffle (token)")
+        await player.press("s", *"Waffle", "enter")
+        await player.see("enter its whole name: Waffle")
+        assert form.to_field.value == "Waffle"
+        await player.press(*"Waffle (token)", "enter", *"1 WAF", "enter")
+        await player.expect(ReviewDialog)
+        await player.see("▲ Waffle (token) is a contract.", "You pay 1 WAF to Waffle (token).", encode_address(token))
+        await player.press("enter")
+        await player.home_again()
+        await player.advance(1)
+        await player.see("→ Waffle (token)")
+
+        export = tmp_path / "history.csv"
+        player.wallet.history.ask_export()
+        await player.see("The file contains")
+        player.app.screen.focused.value = str(export)
+        await player.press("enter")
+        await player.until(export.exists)
+        assert shorten_address(token) in export.read_text(encoding="utf-8-sig")
+        assert "create token" in export.read_text(encoding="utf-8-sig")
+
+
+async def test_a_draft_keeps_its_contract_when_a_namesake_is_deployed(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path) as player:
+        first = await deploy_waffle(player)
+        form = player.wallet.form
+        form.fill("Waffle (token)", "1")
+        second = await deploy_waffle(player)
+        assert form.to_field.value == f"Waffle@{encode_address(first)[-4:]} (token)"
+        assert form.read()[0].payment.recipient == first
+        await player.see(*(f"@{encode_address(token)[-4:]}" for token in (first, second)))
+        form.fill("Waffle (token)", "1")
+        assert "fits 2 contracts" in form.read()[1]
