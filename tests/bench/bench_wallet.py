@@ -25,7 +25,7 @@ from tests.helpers.quiet_pilot import paint
 from tests.helpers.wallet_player import Player, play_with_coins
 
 CONTRACTS = 200
-PER_BLOCK = 4
+PER_BLOCK = 1
 FRAMES = 40
 
 
@@ -41,7 +41,7 @@ def deploy_all(player: Player) -> None:
     for number in range(1, CONTRACTS + 1):
         source, arguments = ("token", (f"Token {number}", f"T{number}", 2, 1000)) if number % 10 else ("router", ())
         action = build_create(load_artifact(source), arguments)
-        payments.submit(payments.sign(payments.prepare(player.app.account, action, gas_limit=1_200_000)))
+        payments.submit(payments.sign(payments.prepare(player.app.account, action, gas_limit=700_000)))
         if number % PER_BLOCK == 0:
             mine(player)
 

@@ -145,7 +145,7 @@ def describe_call(
         token = get_token(world, action.contract, at_us)
         has_coins = contract is not None and counts_coins(contract.abi)
         rows = [
-            CallRow("contract", contract.name if contract else "none yet"),
+            CallRow("contract", (holders.name_contract(contract.address) or contract.name) if contract else "none yet"),
             CallRow("", holders.write(action.contract)),
         ]
         unnamed = "an unrecognised function" if data else "no function: it only sends coins"

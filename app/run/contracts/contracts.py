@@ -38,7 +38,6 @@ from chain.errors import InvalidEncoding
 from chain.ledger.actions import Create
 from chain.ledger.block import Receipt
 from chain.ledger.block_run import runs_code
-from chain.ledger.parameters import LedgerParameters
 from chain.ledger.state import State
 from chain.ledger.transaction import SignedTransaction
 from chain.simulation.commands import PublishContract
@@ -297,12 +296,15 @@ DEPLOYED_COLUMNS: Final = (
 )
 
 
-def build_deployed_row(contract: Deployed, state: State, ledger: LedgerParameters) -> tuple[Cell, ...]:
+def build_deployed_row(contract: Deployed, state: State, holders: Holders, name_cells: int = 30) -> tuple[Cell, ...]:
     balance = state.get_account(contract.address).balance
     return (
-        Cell(clean(contract.name, 30), "text" if contract.artifact else "muted"),
+        Cell(
+            holders.name_contract(contract.address, name_cells) or clean(contract.name, 30),
+            "text" if contract.artifact else "muted",
+        ),
         Cell(format_count(len(contract.interactions))),
-        Cell(format_coins(balance, ledger, 2) if balance else "–", "text" if balance else "muted"),
+        Cell(format_coins(balance, holders.ledger, 2) if balance else "–", "text" if balance else "muted"),
     )
 
 

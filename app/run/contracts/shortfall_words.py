@@ -94,12 +94,16 @@ def _name_contract(token: Token, holders: Holders) -> str:
     """Return a token's name in the list of contracts. One that it gives itself proves nothing without the address."""
     if holder := holders.get(token.address):
         return holder.name
+    if name := holders.name_contract(token.address):
+        return name
     address = holders.shorten(token.address)
     return f"{token.name or token.symbol} ({address})" if token.title else address
 
 
 def _write_address(address: Address, holders: Holders) -> str:
     """Return a name if the form takes it for this address, or else the address in full."""
+    if name := holders.name_contract(address):
+        return name
     name = holders.describe(address)
     with suppress(InvalidInput):
         if holders.find(name) == address:

@@ -122,7 +122,10 @@ def build_step_fields(debugger: Debugger, holders: Holders) -> tuple[NamedValue,
 
 
 def _name_contract(call: TracedCall, artifact: Artifact | None, holders: Holders) -> str:
-    return artifact.name if artifact and holders.get(call.address) is None else holders.describe(call.address)
+    """Return the name of a call's contract. A delegate call runs other code, which is named by its source."""
+    name = "" if call.kind == "DELEGATECALL" else holders.name_contract(call.address)
+    is_nameless = not name and holders.get(call.address) is None
+    return artifact.name if artifact and is_nameless else holders.describe(call.address)
 
 
 def describe_location(call: TracedCall, artifact: Artifact | None, holders: Holders) -> str:

@@ -108,7 +108,8 @@ def _iter_read(debugger: Debugger, read: StateRead, holders: Holders) -> Iterato
     artifact = debugger.get_artifact(call)
     owner = ""
     if call.address != debugger.call.address:
-        owner = f"{artifact.name if artifact else holders.describe(call.address)}."
+        source = artifact.name if artifact else holders.describe(call.address)
+        owner = f"{holders.name_contract(call.address) or source}."
         holders = adapt_holders(holders, artifact)
     if read.opcode == SELFBALANCE:
         balance = format_integer(read.value, in_ether=is_in_ether(holders.ledger))

@@ -180,9 +180,13 @@ class ContractsView(Panels, View):
         state = world.ledger.state(get_canonical(world, session.cursor_us).hash)
         before = {contract.address for contract in self._deployed}
         self._deployed = present.list_deployed(world, session.cursor_us, self.library, holders)
-        rows = [present.build_deployed_row(contract, state, self.app.ledger) for contract in self._deployed]
+        rows = self._deployed
         table = self.query_one("#contracts-deployed", VirtualTable)
-        table.show(len(rows), rows.__getitem__)
+
+        def build_row(index: int) -> tuple[Cell, ...]:
+            return present.build_deployed_row(rows[index], state, holders, table.get_widths(table.size.width)[0])
+
+        table.show(len(rows), build_row)
         has_hints = rows and not self.app.is_for_audience
         table.border_title = f"In this run {len(rows)}" + (" · enter to call" if has_hints else "")
         table.border_subtitle = build_key_link("d debug", "d") if has_hints else ""
@@ -227,8 +231,10 @@ class ContractsView(Panels, View):
     def _show_chosen(self, state: State, holders: Holders) -> None:
         chosen = self.get_deployed()
         artifact = self.get_artifact()
-        title = clean(chosen.name if chosen else f"{self._chosen_name.replace('_', ' ')} (not deployed)", 60)
-        self.query_one(f"#panel-{self._panel}").border_subtitle = title
+        title = f"{self._chosen_name.replace('_', ' ')} (not deployed)"
+        if chosen is not None:
+            title = holders.name_contract(chosen.address) or chosen.name
+        self.query_one(f"#panel-{self._panel}").border_subtitle = clean(title, 60)
         compiled = next((new for new in self._compiled.values() if new.artifact is artifact), None)
         self.query_one(CompilerNotes).show(compiled if self._panel == "source" else None)
         if self._panel == "story":

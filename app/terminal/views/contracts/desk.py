@@ -52,7 +52,8 @@ from app.run.payments.tokens import Token, get_token, list_tokens
 from app.run.saves.starting import Source, read_shipped_scenario
 from app.run.session import PAST
 from app.terminal.shell.dialogs import ChoiceDialog
-from app.terminal.views.contracts.form import CallRequest, ContractForm, list_fields
+from app.terminal.views.contracts.addresses import build_address_dialog, enter_address
+from app.terminal.views.contracts.form import CallRequest, ContractForm, list_fields, takes_address
 from app.terminal.views.contracts.sender import choose_sender
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.pay import review_and_send
@@ -220,12 +221,13 @@ class ContractDesk(ContractForm):
         timestamp = read_timestamp(text, self._now_s) if _is_number(field) else None
         try:
             typed = text if timestamp is None else str(timestamp)
-            return parse_value(field.type, typed, self.app.ledger, self._get_holders().find)
+            return parse_value(field.type, typed, self.app.ledger, get_holders(self.app, self.app.world).find_argument)
         except InvalidInput as error:
             if _is_number(field) and (amount := self._read_tokens(field, text, token)) is not None:
                 return amount
             entity = f"{field.name}, {error.thing}" if field.name else error.thing
             sentence = f"Check “{field.name}”. {describe_error(error)}" if field.name else describe_error(error)
+            sentence += " Press ↓ in the field for a list of names." if takes_address(field.type) else ""
             raise InvalidInput(entity, error.value, error.allowed, sentence=sentence) from None
 
     def _read_tokens(self, field: Parameter, text: str, counted: Token | None) -> int | None:
@@ -235,6 +237,15 @@ class ContractDesk(ContractForm):
         own = None if self._contract is None else get_token(world, self._contract, at_us)
         is_own_amount = own is not None and is_amount(field)  # as in ``approve``, where another symbol is a mistake
         return read_token_amount(text, counted or own, () if is_own_amount else list_tokens(world, at_us))
+
+    def pick_address(self, field: Input, *, is_list: bool) -> None:
+        def take(key: str | None) -> None:
+            if key is not None:
+                holders = get_holders(self.app, self.app.world)  # names may have changed meanwhile
+                field.value = enter_address(field.value, Address(bytes.fromhex(key)), holders, is_list=is_list)
+                field.focus()
+
+        self.app.push_screen(build_address_dialog(get_holders(self.app, self.app.world)), take)
 
     def _report(
         self, lines: Iterable[str], tone: Tone, tried: Debugger | None, later_s: int, warnings: Sequence[str]

@@ -29,6 +29,7 @@ from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.terminal.widgets.run_memory import OfRun
 from chain.contracts.abi import Function, Parameter
+from chain.contracts.abi_types import AbiType, Array
 
 DEPLOY = "deploy"
 """Label of the constructor in the list."""
@@ -74,6 +75,7 @@ class ContractForm(Vertical):
     ContractForm #form-from { max-width: 24; margin-right: 2; text-overflow: ellipsis; }
     ContractForm #form-buttons { height: 1; margin-bottom: 1; }
     ContractForm Button { margin-right: 1; }
+    ContractForm Button.names { margin: 0; }
     ContractForm #form-title { text-style: bold; height: auto; margin-bottom: 1; }
     ContractForm #form-warning { display: none; height: auto; color: $warning; }
     ContractForm #form-answer { height: auto; }
@@ -179,6 +181,7 @@ class ContractForm(Vertical):
                 name_type(parameter.type),
                 self.get_hint(parameter) if quantity is None else EXAMPLES[quantity.measure],
                 typed[index] if index < len(typed) else "",
+                has_list=takes_address(parameter.type),
             )
             rows.append(row)
             if quantity is not None:
@@ -280,7 +283,25 @@ class ContractForm(Vertical):
 
     @on(Button.Pressed)
     def on_pressed(self, event: Button.Pressed) -> None:
-        self.act(str(event.button.id).removeprefix("form-"))
+        if event.button.has_class("names"):
+            self._offer_names(next(field for field in self._get_inputs() if field.parent is event.button.parent))
+        else:
+            self.act(str(event.button.id).removeprefix("form-"))
+
+    def on_key(self, event: events.Key) -> None:
+        field = self.screen.focused
+        if event.key == "down" and isinstance(field, Input) and field.parent and field.parent.query(".names"):
+            event.stop()
+            self._offer_names(field)
+
+    def _offer_names(self, field: Input) -> None:
+        if self._chosen is not None:
+            kind = list_fields(self._chosen)[self._get_inputs().index(field)].type
+            self.pick_address(field, is_list=isinstance(kind, Array))
+
+    def pick_address(self, field: Input, *, is_list: bool) -> None:
+        """Offer the known names for a field."""
+        raise NotImplementedError
 
     @on(Input.Submitted)
     def on_submitted(self, event: Input.Submitted) -> None:
@@ -319,6 +340,18 @@ def describe_function(function: Function) -> str:
     return clean(f"{function.name or DEPLOY}({inputs})" + (f" → {outputs}" if outputs else "") + f"   {cost}", 300)
 
 
-def _build_row(name: str, kind: str, placeholder: str, value: str, field_id: str | None = None) -> Horizontal:
+def takes_address(kind: AbiType) -> bool:
+    """Return whether a field takes an address, or a list of them."""
+    return str(kind.item if isinstance(kind, Array) else kind) == "address"
+
+
+def _build_row(
+    name: str, kind: str, placeholder: str, value: str, field_id: str | None = None, *, has_list: bool = False
+) -> Horizontal:
     label = Label(Content(clean(f"{name}  {kind}", 60)))
-    return Horizontal(label, PlainInput(value, placeholder=placeholder, id=field_id, compact=True))
+    field = PlainInput(value, placeholder=placeholder, id=field_id, compact=True)
+    if not has_list:
+        return Horizontal(label, field)
+    button = KeyButton("▾", classes="names", tooltip="Select a contract or an account (down)")
+    button.can_focus = False  # ↓ does the same
+    return Horizontal(label, field, button)

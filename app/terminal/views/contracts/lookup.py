@@ -35,7 +35,7 @@ class LibraryLookup:
         from app.run.payments.signing_warnings import SigningWarning
         from app.views.wallet.preview import preview_in_wallet
 
-        preview = preview_in_wallet(self._app.payments, sender, transaction)
+        preview = preview_in_wallet(self._app.payments, sender, transaction, self._app.own_addresses)
         if not isinstance(transaction.action, Call | Create):
             return preview
         from app.run.contracts.call_units import get_typed_warnings

@@ -88,7 +88,7 @@ def test_contract_tables_describe_calls_and_events(world, contracts):
     events = [event_table.get_row(row) for row in range(event_table.count)]
     assert events[-1][1].text == "Transfer"
     assert "receiver token sale" in " ".join(row[2].text for row in events)
-    assert build_deployed_row(token, state, world.setup.ledger)[1].text == str(len(token.interactions))
+    assert build_deployed_row(token, state, Holders(world))[1].text == str(len(token.interactions))
     assert {field.key: field.value for field in build_contract_fields(sale, state, holders)}["source"] == "token_sale"
     names = [row[0].text for row in build_storage_table(world, sale, state, holders)[0].items]
     assert "sold_lots" in names

@@ -28,10 +28,10 @@ from tests.helpers.payer import PAYEE, Payer
 ADDRESS = Elementary("address")
 LABELS = {PAYEE: "Landlord", Address(b"\7" * 20): "Syrup (token)"}
 AWKWARD = (
-    "Waffle", "waffle", "Wаffle", "WAFF1E", "Ｗaffle", "Waffle (token)", "Waffle@pwpl", "Syrup", "Omar", "Оmar", "Landlord",
-    "Ana Ruiz", "Omar (simulated)", "faucet", "n03", "zero address", "0x0", "address(1)", "0xBitcoin", "cr1qw508…k3v7",
-    encode_address(PAYEE)[:32], "[bold]Hi[/]", "Fish, Chips; \"Co\"", "a)b(c]", "#1|2", "\x1b[31m\u202eevil\n", "(", "", "円",
-    "router", "token", "wrapped_coin", "chainroom:pay",
+    "Waffle", "waffle", "Wаffle", "WAFF1E", "Ｗaffle", "Waffle (token)", "Waffle@pwpl", "Syrup", "Omar",
+    "Оmar", "Landlord", "Ana Ruiz", "Omar (simulated)", "faucet", "n03", "zero address", "0x0", "address(1)",
+    "0xBitcoin", "cr1qw508…k3v7", encode_address(PAYEE)[:32], "[bold]Hi[/]", "Fish, Chips; \"Co\"", "a)b(c]",
+    "#1|2", "\x1b[31m\u202eevil\n", "(", "", "円", "router", "token", "wrapped_coin", "chainroom:pay",
 )  # fmt: skip
 
 
