@@ -291,8 +291,8 @@ def get_interactions(world: World, address: Address, at_us: TimeUs) -> tuple[Int
 
 DEPLOYED_COLUMNS: Final = (
     Column("contract", 16, is_flexible=True),
-    Column("calls", 6, "right", kind="quantity"),
-    Column("balance", 12, "right", kind="quantity"),
+    Column("calls", 5, "right", kind="quantity"),
+    Column("balance", 10, "right", kind="quantity"),
 )
 
 

@@ -302,7 +302,7 @@ async def test_a_contract_is_written_deployed_and_shared(start_still, monkeypatc
         await app.wait_until(lambda: app.screen is app.home)
         app.play(60)
         app.show()
-        assert "my_sum" in str(view.query_one("#panel-use").border_subtitle)
+        assert "my sum (contract)" in str(view.query_one("#panel-use").border_subtitle)
         assert view.get_deployed().interactions
 
         moment = read_line(write_line(app.run_shown.simulation, app.run_shown.now_us))
