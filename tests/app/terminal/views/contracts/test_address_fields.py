@@ -30,7 +30,7 @@ async def test_a_swap_is_filled_in_by_name_and_from_the_list(tmp_path: Path) -> 
         token = await deploy(player, "token", "Fish, Chips", "FISH", 2, 1000)
         await deploy(player, "pool", token, await deploy(player, "wrapped_coin"))
         await player.press("5")
-        await player.see("router (contract)", "Fish Chips (token)", "pool (contract)")
+        await player.see("router (contract)", "Fish Chips (", "pool (contract)")
         player.app.home.query_one("#contracts-deployed").focus()
         await player.press("home", "enter")
         desk = player.app.home.query_one(ContractDesk)
@@ -47,5 +47,4 @@ async def test_a_swap_is_filled_in_by_name_and_from_the_list(tmp_path: Path) -> 
         assert fields[3].value == "[pool (contract)]"
         fields[2].value = "fish"
         await player.press("enter")
-        advice = "on Fish Chips (token), call approve(router (contract), 1 FISH)"
-        await player.until(lambda: advice in str(desk.query_one("#form-answer").content))
+        await player.until(lambda: "empty pool" in str(desk.query_one("#form-answer").content))

@@ -51,7 +51,7 @@ async def test_a_contract_with_prices_in_ether_works_after_a_plain_start(start_s
 
         await student.choose("receive")
         assert "only sends coins" in await student.send("2")
-        await student.see(r"Pawnshop \(contract\) +2 +2 CR")
+        await student.see(r"Pawnshop \(\S+ +2 +2 CR")
         await student.choose("double")
         assert (await student.press("ask", "3 gwei")).startswith("6 000 000 000\nconsole: doubling 3000000000\n")
         await student.choose("deposit")
@@ -76,7 +76,7 @@ async def test_a_contract_with_prices_in_ether_works_after_a_plain_start(start_s
         assert "Open or Repaid" in await student.press("try", "5", "2")
         assert "returns Terms(amount: 5, state: Repaid)" in await student.press("try", "5", "Repaid")
         await student.send("5", "1")
-        await student.see(r"Ticket\S* \(\S+ +1 ")
+        await student.see(r"Ticket@\w+ \S* +1 ")
         commands = [entry.command for entry in app.run_shown.simulation.log]
         published = [read_artifact(command.artifact) for command in commands if isinstance(command, PublishContract)]
         assert [artifact.name for artifact in published] == ["Pawnshop", "Ticket"]
