@@ -51,7 +51,7 @@ CONTRACT_BRIEFS: Final = {
 
 _SWAP: Final = """\
 A pool trades only tokens, and you use it through a router. To swap your token for coins:
-1. Deploy wrapped coin, and call its deposit with coins. You get as many WCR.
+1. Deploy wrapped coin, and call its deposit with coins. You get WCR for them.
 2. Deploy a pool of your token and WCR, and a router.
 3. On the router, call add_liquidity with both amounts. Try names the approvals that it needs.
 4. On the router, call swap_exact_in, with the pool in [ ].
