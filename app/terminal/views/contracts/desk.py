@@ -409,6 +409,8 @@ class ContractDesk(ContractForm):
             outcome = f"{failed}: {trial.problem}\n{trial.location}".strip()
             advice = self._find_advice(trial, request, account) or trial.advice
             self._report(filter(None, (outcome, trial.shortfall, advice)), "bad", trial.debugger, later_s, warnings)
+            if trial.shortfall and not warnings:  # a wrong unit may be the cause, and its warning comes first
+                self.scroll_to_advice()
             if LARGE_BLOCKS in trial.advice:
                 self.offer_room()
             return None

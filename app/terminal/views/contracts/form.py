@@ -245,7 +245,12 @@ class ContractForm(Vertical):
         box.set_class(tone == "bad", "-bad")
         self.query_one("#form-debug").display = False
         if text:  # the fields can push it off a small screen
-            self.call_after_refresh(box.scroll_visible, animate=False)
+            box.call_after_refresh(box.scroll_visible, animate=False)
+
+    def scroll_to_advice(self) -> None:
+        """Show the end of an answer that is taller than the panel."""
+        box = self.query_one("#form-answer")
+        box.call_after_refresh(self.query_one(VerticalScroll).scroll_end, animate=False)
 
     def show_hindrance(self) -> None:
         """Say above the fields why filling them in would be in vain."""
