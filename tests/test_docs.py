@@ -3,11 +3,9 @@
 import os
 import re
 import runpy
-import shlex
 import subprocess
 import sys
 import tomllib
-from functools import cache
 from pathlib import Path
 from shutil import copytree
 
@@ -27,20 +25,10 @@ from chain.network.parameters import MAX_NODES
 from chain.scenario import build, load_scenario
 from chain.simulation.report import compute_report
 from chain.wallet.derivation import PRESETS
+from tests.helpers.manual_pages import ROOT, get_blocks, get_calls, read
 
-ROOT = Path(__file__).parents[1]
 PAGES = [ROOT / "README.md", ROOT / "CHANGELOG.md", *sorted((ROOT / "docs").rglob("*.md"))]
 NAMES = [page.relative_to(ROOT).as_posix() for page in PAGES]
-
-
-@cache
-def read(name: str) -> str:
-    return (ROOT / name).read_text(encoding="utf-8")
-
-
-def get_blocks(name: str, language: str) -> list[str]:
-    """The code blocks of a page."""
-    return re.findall(rf"^```{language}\n(.*?)^```", read(name), re.MULTILINE | re.DOTALL)
 
 
 def get_cells(name: str, heading: str, column: int = 0) -> list[str]:
@@ -85,14 +73,6 @@ def test_every_page_can_be_reached_from_the_readme() -> None:
 
 
 # Commands -------------------------------------------------------------------------------------------------------------
-
-
-def get_calls(name: str) -> list[list[str]]:
-    """The chainroom commands on a page, as lists of words."""
-    lines = "".join(get_blocks(name, "sh")).splitlines()
-    inline = re.findall(r"`((?:\.venv/bin/)?chainroom [^`…A-Z]+)`", read(name))
-    words = [shlex.split(line, comments=True) for line in [*lines, *inline]]
-    return [call[1:] for call in words if call and call[0].endswith("chainroom")]
 
 
 @pytest.mark.parametrize("name", NAMES)

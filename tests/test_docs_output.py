@@ -12,7 +12,7 @@ from click.testing import CliRunner
 from app.base.storage.installation import name_program
 from app.cli.root import cli
 from tests.conftest import Serve
-from tests.test_docs import get_blocks, get_calls, read
+from tests.helpers.manual_pages import get_blocks, get_calls, read
 
 
 @pytest.fixture(autouse=True)
