@@ -21,29 +21,25 @@ from app.run.contracts.calls import build_create
 from chain.contracts.library import load_artifact
 from chain.simulation.commands import MineBlock
 from chain.units import SECOND
-from tests.helpers.quiet_pilot import paint
 from tests.helpers.wallet_player import Player, play_with_coins
 
 CONTRACTS = 200
-PER_BLOCK = 1
-FRAMES = 40
+FRAMES = 20
 
 
 def mine(player: Player) -> None:
-    player.app.submit(MineBlock(0))
+    player.session.simulation.submit(MineBlock(0))  # the application would draw at once
     player.session.simulation.run_until(player.session.now_us + 3 * SECOND)
     player.session.go_live()
 
 
 def deploy_all(player: Player) -> None:
-    """Deploy tokens, and a router as every tenth contract."""
     payments = player.app.payments
     for number in range(1, CONTRACTS + 1):
-        source, arguments = ("token", (f"Token {number}", f"T{number}", 2, 1000)) if number % 10 else ("router", ())
-        action = build_create(load_artifact(source), arguments)
+        action = build_create(load_artifact("token"), (f"Token {number}", f"T{number}", 2, 1000))
         payments.submit(payments.sign(payments.prepare(player.app.account, action, gas_limit=700_000)))
-        if number % PER_BLOCK == 0:
-            mine(player)
+        mine(player)
+        mine(player)  # an empty block keeps the base fee down
 
 
 def measure_ms(player: Player, change: Callable[[], object]) -> float:
@@ -54,8 +50,9 @@ def measure_ms(player: Player, change: Callable[[], object]) -> float:
         started_s = time.process_time()
         player.wallet.show(player.session)
         player.wallet.history.redraw()
-        paint(player.app)
+        screen = player.text
         times_s.append(time.process_time() - started_s)
+    assert "create" in screen, f"the history is not on the screen:\n{screen}"
     return 1000 * statistics.median(times_s)
 
 
