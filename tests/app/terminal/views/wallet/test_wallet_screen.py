@@ -25,7 +25,7 @@ from app.terminal.wallet_dialogs.dialogs import (
     ReviewDialog,
     UnlockDialog,
 )
-from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.holders import get_plain_holders
 from app.terminal.wallet_dialogs.send import SendForm
 from app.terminal.widgets.explanation import ExplanationModal
 from app.terminal.widgets.field_list import FieldList
@@ -275,13 +275,13 @@ async def test_the_history_shows_what_a_contract_pays_back(home: Path) -> None:
             await player.advance_until(lambda signed=signed: player.payments[0].id == signed.id)
             await player.advance_until(lambda: player.payments[0].view.height)
             await player.see(shown, f"{'call' if made else 'create'} · block")
-            assert player.text.count("⇢ fixed_vault") == len(player.payments) - 1, "called as when it was signed"
+            assert player.text.count("⇢ fixed vault") == len(player.payments) - 1, "called as when it was signed"
             world = payments.world
             block = world.tree.records[world.transactions.get(signed.id).blocks[0]]
             made = made or next(
                 receipt.created for receipt in world.ledger.receipts(block.hash) if receipt.transaction == signed.id
             )
-        assert '"call fixed_vault"' in build_csv(player.payments, get_holders(player.app, world), lambda _: "")
+        assert '"call fixed_vault"' in build_csv(player.payments, get_plain_holders(player.app, world), lambda _: "")
 
 
 async def test_a_misspelt_recipient_is_corrected_in_its_field(home: Path) -> None:
