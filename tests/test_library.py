@@ -13,7 +13,7 @@ import pytest
 
 import chainroom
 from chain.simulation.chain_picture import draw_chain
-from tests.released.test_surface import read_promised
+from tests.helpers.released_surface import read_promised
 
 ROOT = Path(__file__).parents[1]
 PROGRAM = Path(sys.executable).with_name("chainroom")

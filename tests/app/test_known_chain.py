@@ -22,31 +22,16 @@ from chain.consensus.registry import PROTOCOLS
 from chain.replay import Replay, record
 from chain.scenario import apply_settings, build
 from chain.units import SECOND
-from tests.app.test_proposals import FILES, VARIANTS, VOTED, load
+from tests.chain.trace.schedules import load
+from tests.helpers.protocol_variants import FILES, VARIANTS, VOTED
+from tests.helpers.random_faults import NODES, draw_faults, list_chain
 
 pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
 SEEDS = range(12) if os.environ.get("CHAINROOM_FULL") else (7,)
-NODES = 6
 END_S = 70
 LATER_S = 170
 """When the moments are looked at again. By then, proof of stake has forgotten their votes."""
 MOMENTS = 36
-
-
-def draw_faults(luck, protocol):
-    kinds = ["partition half", "partition half", "partition n00 n01", "stop half", "stop n02", "stop n03 n04"]
-    if protocol == "tendermint":
-        kinds.append("collude half")
-    starts_s = [luck.randint(4, 15), luck.randint(20, 35)]
-    return [f"{start_s}s {luck.choice(kinds)} for {luck.randint(8, 25)}s" for start_s in starts_s]
-
-
-def list_chain(head):
-    chain = set()
-    while head is not None:
-        chain.add(head.hash)
-        head = head.parent
-    return chain
 
 
 class Answers(NamedTuple):

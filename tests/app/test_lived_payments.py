@@ -17,8 +17,8 @@ from app.views.explorer.transaction_history import build_history
 from chain.consensus.registry import PROTOCOLS
 from chain.scenario import apply_settings, build
 from chain.units import SECOND
-from tests.app.test_known_chain import NODES, draw_faults, list_chain
-from tests.app.test_proposals import VARIANTS, VOTED
+from tests.helpers.protocol_variants import VARIANTS, VOTED
+from tests.helpers.random_faults import NODES, draw_faults, list_chain
 
 pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))

@@ -31,8 +31,8 @@ from chain.scenario import apply_settings, build
 from chain.simulation.commands import Redraw
 from chain.simulation.report import compute_report
 from chain.units import SECOND
-from tests.chain.trace.schedules import load, read_source
-from tests.protocol_files import VOTING, edit
+from tests.chain.trace.schedules import load
+from tests.helpers.protocol_variants import FILES, VARIANTS, VOTED
 
 pytestmark = pytest.mark.crossing
 
@@ -47,22 +47,6 @@ TICK_S = 0.25
 """The nodes are asked this often."""
 SLACK_S = 0.5
 
-DERIVED = """def finalized(self, view):
-        voted = (block for block in view.iter_known_back() if view.get_weight(("vote", block.hash), block.hash) >= 5)
-        return next(voted, view.heaviest().get_ancestor(0))
-
-    def head(self, view):"""
-FILES = {
-    "pbft.py": read_source("pbft"),
-    "heaviest-head.py": VOTING,
-    "derived-finality.py": edit("def head(self, view):", DERIVED),
-}
-VOTED = ("raft", "snowman", "tendermint", *FILES)
-VARIANTS = {
-    "proof-of-stake": ["consensus.slots_per_epoch=2"],
-    "delegated-proof-of-stake": ["consensus.repetitions=1", "consensus.irreversible=eos"],
-    "snowman": ["consensus.window=1s"],
-}
 STATES = {
     "healthy": [],
     "split": [f"{CUT_S}s partition half for 5m"],

@@ -17,7 +17,7 @@ from tempfile import mkdtemp
 import httpx2
 from playwright.async_api import Page, expect
 
-from tests.app.terminal.test_smoke import Terminal
+from tests.helpers.real_terminal import Terminal
 
 PASSWORD = "violet tractor 81"
 PHONES = "Omar Ana Zoë Ben Mei Noah Clara Emil Rosa Hugo Yara Finn Luz Otto Kaya".split()  # noqa: SIM905

@@ -4,7 +4,6 @@ import csv
 import io
 import re
 import shutil
-from base64 import b64encode
 from pathlib import Path
 
 from playwright.async_api import Page, expect
@@ -20,6 +19,7 @@ from tests.browser.host import serve_folder
 from tests.browser.player import Player, make_guess
 from tests.browser.tab import Tab
 from tests.browser.xterm import KEPT
+from tests.helpers.file_drop import drop
 
 LESSON = find_lesson("merkle")
 EXAM = list_exams()["exam-consensus"]
@@ -28,17 +28,6 @@ HEADING = f"Student;ID;{EXAM.title} (72)"
 MAXIMUM = f"Points Possible;;{len(EXAM.task_names)}"
 ROWS = ["Müller, Jörg;3;", "Müller, Jörg;4;", "Okafor, Ben;5;", "Ruiz, Ana;6;", "Lee, Kim;7;"]
 PUBLISHING = "manual/browser.html#publishing"
-DROP = """
-async (zone, [name, content]) => {
-  const dataTransfer = new DataTransfer();
-  dataTransfer.items.add(new File([Uint8Array.from(atob(content), (letter) => letter.charCodeAt(0))], name));
-  zone.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
-}
-"""
-
-
-async def drop(page: Page, section: str, name: str, content: bytes) -> None:
-    await page.locator(f"{section} .drop").evaluate(DROP, [name, b64encode(content).decode()])
 
 
 async def download(page: Page, button: str) -> bytes:

@@ -7,11 +7,11 @@ from playwright.async_api import expect
 
 from app.course.catalogue import get_own
 from app.course.lesson import Lesson
-from tests.app.course.homework.test_sitting import OWN_EXAM
 from tests.browser.bridge import Bridge
 from tests.browser.flaws import find_flaws_both_ways
 from tests.browser.player import UPRIGHT, Player
 from tests.helpers.lesson_files import sample_tasks
+from tests.helpers.own_lessons import OWN_EXAM
 
 
 @pytest.mark.parametrize("task", sample_tasks(), ids=lambda task: task.name)

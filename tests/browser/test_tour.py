@@ -2,9 +2,9 @@
 
 from playwright.async_api import Page
 
-from tests.app.terminal.timeline.test_whole_tour import READING_S, find_offer
 from tests.browser.host import serve_folder
 from tests.browser.xterm import press, see, wait_for
+from tests.helpers.tour_offers import READING_S, find_offer
 
 
 async def read_offer(page: Page) -> str:

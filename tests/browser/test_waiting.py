@@ -11,11 +11,11 @@ from app.course.homework.links import write_homework_link
 from app.run.saves.starting import build_session
 from app.run.sharing import write_line
 from chain.units import HOUR
-from tests.app.course.homework.test_unjudged import LESSON as SILENT
-from tests.app.course.homework.test_unjudged import play
 from tests.browser.host import Host, serve_folder
-from tests.browser.test_desk import drop
 from tests.browser.xterm import run_python, see
+from tests.helpers.file_drop import drop
+from tests.helpers.idle_homework import LESSON as SILENT
+from tests.helpers.idle_homework import play
 
 SLOW = """
 title = "Slow"

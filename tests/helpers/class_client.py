@@ -98,3 +98,7 @@ async def open_class(
     room.wait(90)
     yield room
     await room.host.close()
+
+
+async def refuse_join(room: SmallClass, name: str, **more: str) -> str:
+    return await room.refuse("", "POST", "/join", **{"code": await room.read_code(), "name": name} | more)

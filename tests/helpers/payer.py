@@ -4,6 +4,7 @@ from copy import copy
 
 from app.run.blocks.heads import get_node_head
 from app.run.faults.liveness import get_interval_us
+from app.run.payments.tokens import encode_call
 from app.run.payments.transaction_view import TransactionViews
 from app.run.saves.starting import read_shipped_scenario
 from chain.ledger.actions import Call, Create, Transfer
@@ -116,3 +117,11 @@ class Payer:
     def start(self, count):
         for node in range(12 - count, 12):
             self.simulation.submit(c.StartNode(node))
+
+
+def deploy(payer, action):
+    return payer.include(payer.send(action, gas=1_200_000)).receipt.created
+
+
+def call(payer, token, *call):
+    return payer.send(Call(token, 0, encode_call(*call)), gas=150_000)

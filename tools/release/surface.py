@@ -18,7 +18,7 @@ from click.testing import CliRunner
 from app.base.commands import list_ids
 from app.cli.root import cli
 from chain.lab.all_checks import CHECKS
-from tests.released import test_surface as surface
+from tests.helpers import released_surface as surface
 from tests.released.releases import FILES
 
 CALLS = """

@@ -10,23 +10,13 @@ import pytest
 from app.base.commands import COMMANDS, GLOBAL, get_command, list_directions, name_key
 from app.course.wording import fill_controls
 from app.run.saves.starting import list_scenario_choices
+from tests.helpers.hidden_keys import HIDDEN_KEYS
 
 ROOT = Path(__file__).parents[3]
 WAYS = [way for spec in COMMANDS for way in list_directions(spec)]
 KEY = r"(?:ctrl\+\w|f\d+|space|[b-zA-Z0-9?/<>+\[\]{}]|a(?! \w)|a(?= (?:to|for|again)\b))(?![\w+'])"
 LITERAL_KEY = re.compile(rf"\b[Pp]ress(?: [^.:;\n]*?(?:then|or|,))? {KEY}")
 """A key after "press", or later in that sentence. Enter, esc and the arrows mean the same everywhere."""
-
-HIDDEN_KEYS = {
-    ("wallet.faucet", "do.fault"): "The first key that new users learn: lessons and many messages say '3, then f'.",
-    ("lab.compare", "go.consensus"): "The Lab shows the key beside the experiment, and both concern the protocols.",
-    ("page.proof", "go.playground"): "The page shows the key, and a playground has nothing to do with its subject.",
-    ("debugger.opcode", "run.step"): "The same meaning, on the debugger's timeline.",
-    ("debugger.opcode-back", "run.step-back"): "The same meaning, on the debugger's timeline.",
-    ("debugger.first", "run.start"): "The same meaning, on the debugger's timeline.",
-    ("debugger.last", "run.live"): "The same meaning, on the debugger's timeline.",
-}
-"""A page's command, the global command whose key it takes, and why. The menu still offers the global one there."""
 
 
 def iter_texts(source: str) -> Iterator[tuple[int, str]]:

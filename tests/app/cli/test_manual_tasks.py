@@ -5,9 +5,9 @@ from pathlib import Path
 
 from app.terminal.shell.dialogs import TextDialog
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
-from tests.app.terminal.timeline.test_undo import count_signed, pay
 from tests.helpers.manual_pages import get_blocks, get_calls
 from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.undoing import count_signed, pay
 from tests.helpers.wallet_player import PASSWORD, play_with_coins
 
 WALLET_PAGE = "docs/wallet.md"

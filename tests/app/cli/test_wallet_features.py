@@ -27,9 +27,8 @@ from chain.units import Address
 from chain.wallet.address import decode_address, encode_address
 from chain.wallet.derivation import derive_key
 from chain.wallet.mnemonic import check_phrase, to_seed
-from tests.app.run.payments.test_token_payments import call, deploy
 from tests.app.views.wallet.published_labels import PUBLISHED_LABELS
-from tests.helpers.payer import Payer
+from tests.helpers.payer import Payer, call, deploy
 from tests.helpers.quiet_pilot import PATIENCE_S
 
 Chainroom = Callable[..., Result]

@@ -20,6 +20,7 @@ from app.course.subjects import import_subject
 from app.course.syllabus import read_short_path
 from app.figures.model import State
 from tests.app.figures.rewording import reword_figures
+from tests.helpers.own_lessons import OWN_LESSON
 from tests.helpers.surveys import iter_surveys
 
 LESSONS = {lesson.name: lesson for lesson in iter_lessons() if any(step.figure for step in lesson.step)}
@@ -38,29 +39,6 @@ EXPLAINED_IN_STEPS = {
 }
 """The terms that a lesson leaves out of its story, each with the sentence of a step that explains it."""
 OWN_CLAIM = "tagged('flipped') > tagged('flipped=0')"
-OWN_LESSON = """
-title = "Four"
-idea = "An edit changes the hash."
-begin = "1s"
-notes = ["0m Begin."]
-question = { ask = "Which?", answers = ["This", "That"], right = 1, reveal = "This one." }
-claim = [{ says = "An edit changes the hash.", holds = "tagged('flipped') > tagged('flipped=0')" }]
-
-[[step]]
-text = ""
-task = "Spin to four."
-button = "Keep {n}"
-figure = { is = "hash", of = "edit", text = "Otter ", spin = "n" }
-solution = { n = "4" }
-goal = { is = "puzzle", holds = "number('n') == 4", says = "That is four." }
-setback = [{ holds = "number('n') != 4", says = "That is not four." }]
-hints = ["More than three.", "Less than five."]
-
-[[step.input]]
-key = "n"
-label = "Number"
-max = 9
-"""
 
 
 def check(folder, text):

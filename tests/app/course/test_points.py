@@ -14,10 +14,10 @@ from app.course.view import describe
 from app.run.session import Session
 from app.web.web_lesson import WebLesson
 from chain.errors import CommandRefused
-from tests.app.course.test_driver import OUTAGE, REFUSED, RIGHT, begin, drive, finish, install, play, reopen
-from tests.app.course.test_on_figures import OWN_LESSON
-from tests.app.web.test_web_lesson import wait
 from tests.helpers.learner import begin_lesson
+from tests.helpers.outage_lesson import OUTAGE, REFUSED, RIGHT, begin, drive, finish, install, play, reopen
+from tests.helpers.own_lessons import OWN_LESSON
+from tests.helpers.web_player import wait
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 

@@ -30,10 +30,10 @@ from app.web.web_set import describe_list, retake_exam
 from chain.replay import record
 from chain.scenario import build
 from tests.app.course.homework.homework_files import run_grade
-from tests.app.course.homework.test_sets import answer, begin, finish
 from tests.app.server.class_driver import Class
-from tests.app.terminal.course.test_set_list import arrive, start
-from tests.released import test_lessons as released
+from tests.helpers import released_course as released
+from tests.helpers.terminal_sets import arrive, start
+from tests.helpers.web_player import answer, begin, finish
 from tools import freeze
 
 pytestmark = pytest.mark.statistics
@@ -118,20 +118,20 @@ def list_rows(target: str, saves: Saves) -> dict[str, str]:
 
 
 @pytest.mark.parametrize(
-    ("test", "name", "command"),
+    ("check", "name", "command"),
     [
-        (released.test_a_released_lesson_asks_for_the_same, "fees", "tools/freeze.py fees”"),
-        (released.test_a_released_lesson_asks_for_the_same, "gossip", "tools/freeze.py gossip”"),
-        (released.test_a_step_that_was_an_exam_task_asks_for_the_same, "exam-ledger-3", "tools/freeze.py merkle”"),
-        (released.test_a_released_unit_has_the_same_title_and_parts, "ledger", "tools/freeze.py units”"),
+        (released.check_lesson, "fees", "tools/freeze.py fees”"),
+        (released.check_lesson, "gossip", "tools/freeze.py gossip”"),
+        (released.check_reused_step, "exam-ledger-3", "tools/freeze.py merkle”"),
+        (released.check_unit, "ledger", "tools/freeze.py units”"),
     ],
 )
-def test_a_change_fails_a_test_until_the_command_that_it_names_is_run(course: Course, test, name, command) -> None:
+def test_a_change_fails_a_test_until_the_command_that_it_names_is_run(course: Course, check, name, command) -> None:
     course.change()
     with pytest.raises(AssertionError, match=command):
-        test(RELEASE.name, name)
+        check(RELEASE.name, name)
     freeze.main(command.removesuffix("”").split()[1:])
-    test(RELEASE.name, name)
+    check(RELEASE.name, name)
 
 
 @pytest.fixture
@@ -166,11 +166,11 @@ CHANGES = {
 @pytest.mark.parametrize(("name", "change"), CHANGES.values(), ids=CHANGES)
 def test_a_change_needs_only_its_own_part_frozen(latest: Course, capsys, name: str, change) -> None:
     guards = {
-        "fees": partial(released.test_a_released_lesson_asks_for_the_same, WITH_EXAMS.name, name),
-        "units": partial(released.test_a_released_unit_has_the_same_title_and_parts, WITH_EXAMS.name, "short-path"),
+        "fees": partial(released.check_lesson, WITH_EXAMS.name, name),
+        "units": partial(released.check_unit, WITH_EXAMS.name, "short-path"),
     }
     key = name.removeprefix("exam-")
-    guard = guards.get(name) or partial(released.test_a_released_exam_has_the_same_tasks, WITH_EXAMS.name, key)
+    guard = guards.get(name) or partial(released.check_exam, WITH_EXAMS.name, key)
     change(latest)
     with pytest.raises(AssertionError, match=f"tools/freeze.py {name}”"):
         guard()
@@ -187,9 +187,9 @@ def test_freezing_everything_keeps_all_that_is_guarded(latest: Course) -> None:
     freeze.main([*freeze.list_released()])
     for release, name in released.LESSONS:
         if release == WITH_EXAMS.name:
-            released.test_a_released_lesson_asks_for_the_same(release, name)
+            released.check_lesson(release, name)
     for exam in WITH_EXAMS.glob("exams/*"):
-        released.test_a_released_exam_has_the_same_tasks(WITH_EXAMS.name, exam.name)
+        released.check_exam(WITH_EXAMS.name, exam.name)
 
 
 def test_a_frozen_exam_keeps_its_marks_and_the_others_are_the_same_in_both_revisions(latest: Course) -> None:

@@ -7,7 +7,7 @@ from app.course.catalogue import adopt_text
 from app.course.points import compute_percent, compute_score, count_points, describe_price, describe_rule
 from app.course.solving import Stages
 from app.run.lesson_records import LessonRecord
-from tests.app.course.test_driver import OUTAGE
+from tests.helpers.outage_lesson import OUTAGE
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 

@@ -7,27 +7,8 @@ from app.course.solving import play_entries
 from app.terminal.figures import blocks, flows
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
+from tests.helpers.channel_lesson import RUN, VERDICT
 
-RUN = """
-rules = 6
-settings = [
-  "network.nodes=4",
-  "consensus.mining='manual'",
-  "ledger.gas_limit=30_000_000",
-  "ledger.initial_base_fee_per_gas=10",
-  "traffic.rate_per_s=0",
-]
-before = [
-  "0s channel from Ines to Omar with 9 for 1h",
-  "0s channel from Ines to you with 9 for 20s",
-  "1s mine-block node=0",
-]
-begin = "3s"
-"""
-VERDICT = """
-goal = { is = "condition", holds = "read('voucher_channel_2', 'paid') > 0", says = "Done." }
-setback = [{ holds = "failure != ''", says = "Refused." }]
-"""
 PAYING = f"""{VERDICT}
 input = [{{ key = "total", label = "Total", min = 0, max = 7, start = "0" }}]
 do = ["0s redeem {{total}} from Ines to you", "1s mine-block node=0"]

@@ -6,7 +6,7 @@ from app.course.solving import copy_run, iter_solution
 from app.course.subjects.tally._holders import weigh
 from app.course.subjects.tally._roster import Roster
 from tests.app.figures.number_lessons import get_figure
-from tests.app.figures.test_layers import open_step
+from tests.helpers.figure_steps import open_step
 
 
 def test_both_chains_show_the_same_stakes_before_the_partition():

@@ -2,20 +2,12 @@
 
 import pytest
 
-from app.course.catalogue import iter_lessons
 from app.course.gestures import commit, touch
-from app.course.solving import copy_run, iter_solution
 from app.figures.layers import Card, Link, connect, spread
 from app.terminal.figures import tree
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import draw, get_figure, read
-
-
-def open_step(name, step_id):
-    lesson = next(lesson for lesson in iter_lessons() if lesson.name == name)
-    run = copy_run(lesson, next(run for run in iter_solution(lesson) if run.progress.step.id == step_id))
-    run.guess(0)
-    return run
+from tests.helpers.figure_steps import open_step
 
 
 def get_cards(run):

@@ -9,7 +9,7 @@ from app.course.solving import iter_solution, play_entries
 from app.course.validation import parse_lesson
 from app.terminal.figures import blocks, queue
 from tests.app.figures.number_lessons import HEAD, STEP, draw, get_figure, read
-from tests.app.figures.test_channels import RUN, VERDICT
+from tests.helpers.channel_lesson import RUN, VERDICT
 
 PAYING = f"""{VERDICT}
 input = [{{ key = "total", label = "Total", min = 0, max = 9, start = "0" }}]

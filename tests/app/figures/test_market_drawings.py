@@ -10,7 +10,7 @@ from app.course.gestures import build_moment, touch
 from app.course.solving import Stages
 from app.terminal.figures import chart, tally, tree
 from tests.app.figures.number_lessons import draw, get_figure, read
-from tests.app.figures.test_markets import enter, play, roll
+from tests.helpers.figure_steps import enter, play, roll
 
 
 @cache

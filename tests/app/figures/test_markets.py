@@ -4,15 +4,14 @@ from functools import cache
 
 import pytest
 
-from app.course.conditions import evaluate, format_value
-from app.course.gestures import build_moment
-from app.course.own_dice import roll_dice
-from app.course.solving import Stages, play_entries
+from app.course.conditions import format_value
+from app.course.solving import Stages
 from app.course.validation import parse_lesson
 from app.run.sharing import read_line, write_line
 from app.terminal.figures import chart, queue
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import draw, get_figure
+from tests.helpers.figure_steps import enter, play, roll
 from tests.helpers.lesson_files import RELEASED
 
 AS_LESSON = ('kind = "challenge"', "")
@@ -24,25 +23,6 @@ def load(name, old="", new=""):
     text = path.read_text(encoding="utf-8")
     assert old in text
     return Stages(parse_lesson(text.replace(old, new), path))
-
-
-def roll(stages, die):
-    return roll_dice(stages.lesson.dice, stages.lesson.seed)[die]
-
-
-def enter(stages, step, **entries):
-    run = stages.open(step - 1)
-    run.leave_moment()
-    run.enter({key: str(value) for key, value in entries.items()})
-    return run
-
-
-def play(stages, step, **entries):
-    """Return the figure before and after the commit, and a function that measures the run."""
-    run = enter(stages, step, **entries)
-    foreseen = get_figure(run)
-    play_entries(run)
-    return foreseen, get_figure(run), lambda expression: evaluate(expression, build_moment(run).probe)
 
 
 @pytest.mark.parametrize("name", ["swap", "sandwich", "loan"])

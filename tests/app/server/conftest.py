@@ -1,5 +1,7 @@
 """A host with a small run, and clients that call its API in the same event loop, without a socket."""
 
+import asyncio
+import socket
 from collections.abc import AsyncIterator, Callable, Iterator
 from pathlib import Path
 
@@ -9,7 +11,7 @@ import pytest_asyncio
 
 from app.base.storage.saves import Saves
 from app.run.session import Session
-from app.server.api import build_api
+from app.server.api import Server, build_api
 from app.server.authentication import Authenticator, Role
 from app.server.host import SessionHost
 from tests.app.server.nginx import Proxy, run_nginx
@@ -68,3 +70,13 @@ async def ask(host: SessionHost, access: Authenticator) -> AsyncIterator[Ask]:
     yield connect
     for client in clients:
         await client.aclose()
+
+
+@pytest_asyncio.fixture
+async def port(host: SessionHost, access: Authenticator) -> AsyncIterator[int]:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        server = Server(build_api(host, access))
+        serving = asyncio.create_task(server.serve([listener]))
+        yield listener.getsockname()[1]
+        server.should_exit = True
+        await serving

@@ -8,7 +8,7 @@ from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
 from chain.units import SECOND
 from tests.app.server.class_driver import Class
-from tests.app.server.test_class_namesakes import open_room
+from tests.helpers.class_rooms import open_room
 
 PLAN = """
 title = "There and back"

@@ -9,17 +9,13 @@ from app.base.storage.saves import Saves
 from app.server.actions import name_action
 from app.server.authentication import Authenticator
 from app.server.classroom.members import NAMES_PER_DEVICE
-from tests.helpers.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class, refuse_join
 
 
 @pytest_asyncio.fixture
 async def room(saves: Saves, access: Authenticator, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[SmallClass]:
     async with open_class(saves, access, monkeypatch, ("Ana", "Ben", "Chen", "Dara")) as opened:
         yield opened
-
-
-async def refuse_join(room: SmallClass, name: str, **more: str) -> str:
-    return await room.refuse("", "POST", "/join", **{"code": await room.read_code(), "name": name} | more)
 
 
 async def test_lock_code_ban_and_messages_survive_a_restart(room: SmallClass) -> None:

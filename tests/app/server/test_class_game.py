@@ -11,8 +11,8 @@ from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
 from chain.errors import CommandRefused
 from chain.simulation.commands import SetHashRate, SetPayee
-from tests.app.server.test_class_mining import NAMES, race
 from tests.helpers.class_client import SmallClass, open_class
+from tests.helpers.class_mining import NAMES, race
 
 
 @pytest_asyncio.fixture

@@ -11,10 +11,10 @@ from app.server.classroom.lifecycle import begin_class, delete_class
 from app.terminal.shell.forms import Dialog
 from chain.ledger.actions import Transfer
 from chain.units import MINUTE
-from tests.app.server.test_class_lifecycle import find_traces
 from tests.helpers.class_client import get_room
 from tests.helpers.class_home import ClassHome
 from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.served_class import find_traces
 from tests.helpers.wallet_player import play
 
 

@@ -1,6 +1,5 @@
 """A class is named, ended, followed by another one, and deleted with all its files."""
 
-import json
 import shutil
 from pathlib import Path
 from types import SimpleNamespace
@@ -14,18 +13,10 @@ from app.run.saves.class_files import erase_files
 from app.server.classroom.keys import FILE_NAME, ClassKeys
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
-from tests.app.server.test_class_controls import refuse_join
-from tests.app.server.test_saved_classes import ask, join, kill
-from tests.helpers.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class, refuse_join
+from tests.helpers.served_class import ask, find_traces, join, kill
 
 RELEASED = Path(__file__).parents[2] / "released" / "files" / "f298316f" / "class-in-lesson"
-
-
-def find_traces(folder: Path, *texts: str) -> list[str]:
-    """Return the files that have one of the texts in their name or content."""
-    forms = {form for text in texts for form in (text.encode(), json.dumps(text)[1:-1].encode())}
-    contents = {path.name: path.name.encode() + path.read_bytes() for path in folder.rglob("*") if path.is_file()}
-    return [name for name, content in contents.items() if any(form in content for form in forms)]
 
 
 async def delete(room: SmallClass) -> None:

@@ -1,6 +1,5 @@
 """Mining by tapping: real hashes, a difficulty that follows the class, no edge for scripts, and pools that pay."""
 
-from collections import Counter
 from collections.abc import AsyncIterator
 from hashlib import sha256
 
@@ -13,24 +12,13 @@ from app.server.classroom.race import HASHES_PER_TAP, MIN_ODDS, ROUND_S, TAPS_PE
 from chain.simulation.commands import MineBlock
 from chain.units import COIN
 from tests.helpers.class_client import SmallClass, open_class
-
-NAMES = ("Ana", "Ben", "Chen", "Dara")
+from tests.helpers.class_mining import NAMES, race
 
 
 @pytest_asyncio.fixture
 async def room(saves: Saves, access: Authenticator, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[SmallClass]:
     async with open_class(saves, access, monkeypatch, NAMES) as opened:
         yield opened
-
-
-async def race(room: SmallClass, names: tuple[str, ...], blocks: int) -> Counter[str]:
-    """Let students tap as fast as counts until they have found some blocks. Return who has found how many."""
-    wins = Counter[str]()
-    while wins.total() < blocks:
-        room.wait(2)
-        for name in names:
-            wins[name] += (await room.do(name, "POST", "/class/me/taps", count=2 * TAPS_PER_S))["has_won"]
-    return wins
 
 
 async def test_a_tap_tries_the_announced_hashes_and_the_winner_can_be_checked(room: SmallClass) -> None:

@@ -9,26 +9,14 @@ from app.base.storage.saves import Saves
 from app.course.catalogue import find_lessons
 from app.run.actions.language import find_address
 from app.run.address_holders import FIRST_NAMES, MARK
-from app.run.saves.starting import read_shipped_scenario
-from app.run.session import Session
 from app.server.authentication import Authenticator
-from app.server.host import SessionHost
-from chain.scenario import build
 from tests.app.server.class_driver import Class
+from tests.helpers.class_rooms import open_room
 
 NAMESAKES = ("You", "Shop", "Twin", "Gold", "Token", "Wallet", "Bank", "Pool", *FIRST_NAMES[:6])
 LESSONS = (
     {*find_lessons()} - {"your-first-payment"} if os.environ.get("CHAINROOM_FULL") else {"look-alike", "ledger-rules"}
 )
-
-
-async def open_room(saves: Saves, access: Authenticator, names: list[str]) -> Class:
-    session = Session(build(read_shipped_scenario("class"), 5))
-    session.go_live()
-    room = Class(SessionHost(session, saves), access)
-    for name in names:
-        await room.join(name)
-    return room
 
 
 async def play(room: Class, lesson: str) -> list[object]:

@@ -15,8 +15,7 @@ from app.server.classroom.names import are_confusable, check_scripts, tidy_name
 from app.server.classroom.naming import ANIMALS, MAX_WAITING, WaitingRoom, fit_names
 from chain.errors import CommandRefused
 from chain.rules_version import RULES_VERSION
-from tests.app.server.test_class_controls import refuse_join
-from tests.helpers.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class, refuse_join
 
 LIST = "First name;Last name;Email\nZoë;Müller;zm@school.example\nMaria del Carmen;Fernández Ruiz;mf@school.example\n"
 

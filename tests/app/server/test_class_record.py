@@ -25,9 +25,8 @@ from app.server.authentication import Authenticator, read_secret
 from app.server.classroom.lifecycle import delete_class
 from app.server.classroom.questions import ClassQuestions
 from app.tab.merge import import_archive
-from tests.app.server.test_class_lifecycle import find_traces
-from tests.app.server.test_saved_classes import PASSWORD
 from tests.helpers.class_home import ClassHome
+from tests.helpers.served_class import PASSWORD, find_traces
 
 WHY = {"Ana": {"Why?": "yes"}, "Ben": {"Why?": "no"}}
 

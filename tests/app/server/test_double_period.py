@@ -23,9 +23,9 @@ from chain.units import COIN
 from chain.wallet.address import encode_address
 from tests.app.server.nginx import TRUSTING, Proxy
 from tests.app.server.stage_pages import PATIENT, PROJECTOR, connect, expect_legible, open_projector, press_next
-from tests.app.server.test_class_lifecycle import find_traces
 from tests.browser.waiting import poll
 from tests.conftest import DESKTOP, PHONE, page_fixture
+from tests.helpers.served_class import find_traces
 
 PHONES = ("Ana Ruiz", "Ben Okafor", "Zoë", "Nguyễn Thị Hà", "Maximilian Schneider")
 TRICKSTER = "=1+1<b>Leo</b>"

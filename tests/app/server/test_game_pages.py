@@ -5,7 +5,7 @@ from hashlib import sha256
 from playwright.async_api import expect
 
 from tests.app.server.stage_pages import HURRY, PROJECTOR, connect, expect_legible, open_projector, press_next
-from tests.app.server.test_page import join
+from tests.helpers.class_pages import join
 
 PLAN = """
 title = "Game"

@@ -15,6 +15,7 @@ from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
 from tests.app.server.stage_pages import HURRY, connect, press_next
 from tests.browser.player import wait_until_ready
+from tests.helpers.class_pages import join
 from tests.helpers.lesson_files import FIRST_EDITION
 from tests.helpers.web_lessons import CLASS_LESSON
 
@@ -27,13 +28,6 @@ LONG_NAME = """({firstChild: number, lastChild: name}) => {
   [number.textContent, name.textContent] = ["100", "Maximiliane"];
   return number.offsetHeight < 2 * parseFloat(getComputedStyle(number).fontSize);
 }"""
-
-
-async def join(phone: Page, url: str, code: str, name: str) -> None:
-    await phone.goto(f"{url}/#code={code}")
-    await phone.get_by_label("Your name").fill(name)
-    await phone.get_by_role("button", name="Join").tap()
-    await expect(phone.locator("#name")).to_have_text(name)
 
 
 async def find_block(phone: Page) -> None:

@@ -6,8 +6,8 @@ from hashlib import sha256
 from playwright.async_api import expect
 
 from tests.app.server.stage_pages import HURRY, connect
-from tests.app.server.test_page import join
 from tests.browser.player import FIND_SPOT, OPENING_MS, stop_clock, wait_until_ready
+from tests.helpers.class_pages import join
 
 
 async def test_a_double_tap_acts_once_and_answers_no_question(serve, phone) -> None:

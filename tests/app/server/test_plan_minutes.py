@@ -13,7 +13,7 @@ from app.server.classroom.pools import RECENT_FINDS
 from app.server.classroom.race import ROUND_S
 from chain.units import MINUTE, SECOND
 from tests.app.server.class_driver import Class
-from tests.app.server.test_class_namesakes import open_room
+from tests.helpers.class_rooms import open_room
 
 VOTE_MINUTES = 2
 TOLERANCE = 0.2

@@ -21,9 +21,9 @@ from chain.errors import InvalidInput
 from chain.wallet.secret import Secret
 from tests.app.server.nginx import TRUSTING, Proxy
 from tests.app.server.stage_pages import connect
-from tests.app.server.test_saved_classes import ask
 from tests.browser.xterm import PASSWORD, PHRASE
 from tests.conftest import DESKTOP, PATIENCE_MS, PHONE
+from tests.helpers.served_class import ask
 
 WRONG = "This code is wrong. Check the projector."
 TOO_MANY = "There were too many wrong codes. Try again in a minute."

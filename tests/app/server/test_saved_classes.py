@@ -23,18 +23,7 @@ from app.server.classroom.room import Classroom
 from app.server.host import SessionHost
 from chain.rules_version import RULES_VERSION
 from chain.scenario import apply_settings
-
-PASSWORD = "Kettle-Orbit-Plinth 44"
-
-
-def ask(served: Any, method: str, path: str, token: str = "", /, **body: object) -> httpx2.Response:
-    """Send a request, by default as the teacher."""
-    headers = {"Authorization": f"Bearer {token or served.teacher.partition('token=')[2]}"}
-    return httpx2.request(method, f"{served.url}/api/v1{path}", headers=headers, json=body or None, timeout=300)
-
-
-def join(served: Any, name: str, code: str = "") -> str:
-    return ask(served, "POST", "/join", code=code or served.code, name=name).raise_for_status().json()
+from tests.helpers.served_class import PASSWORD, ask, join, kill
 
 
 def list_people(served: Any) -> dict[str, dict[str, Any]]:
@@ -48,11 +37,6 @@ def pay_when_funded(served: Any, name: str, token: str) -> None:
             break
         time.sleep(0.1)
     ask(served, "POST", "/class/me/payments", token, to="Ana", amount="1").raise_for_status()
-
-
-def kill(served: Any) -> None:
-    served.process.kill()
-    served.process.join()
 
 
 def read_arguments(advice: str) -> list[str]:

@@ -4,8 +4,8 @@ from playwright.async_api import expect
 
 from app.run.classes.rounds import Round
 from tests.app.server.stage_pages import HURRY, connect
-from tests.app.server.test_page import join
 from tests.helpers.class_home import ClassHome
+from tests.helpers.class_pages import join
 
 PRINTABLE_PX = 700  # A4, less its margins
 

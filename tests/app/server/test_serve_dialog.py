@@ -14,10 +14,10 @@ from app.run.saves.starting import Source
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
 from tests.app.conftest import get_text
-from tests.app.server.test_class_lifecycle import find_traces
 from tests.browser.waiting import poll
 from tests.helpers.class_client import get_room
 from tests.helpers.quiet_pilot import in_menu, wait_until
+from tests.helpers.served_class import find_traces
 from tests.helpers.wallet_player import play
 
 

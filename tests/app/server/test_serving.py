@@ -4,20 +4,17 @@ import asyncio
 import json
 import os
 import re
-import socket
 import subprocess
 import sys
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import httpx2
 import pytest
-import pytest_asyncio
 from websockets.asyncio.client import connect
 from websockets.exceptions import InvalidStatus
 
-from app.server.api import Server, build_api
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
 from chain.simulation.commands import StartNode, StopNode
@@ -26,16 +23,6 @@ from chain.wallet.address import encode_address
 from tests.helpers.quiet_pilot import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
-
-
-@pytest_asyncio.fixture
-async def port(host: SessionHost, access: Authenticator) -> AsyncIterator[int]:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        server = Server(build_api(host, access))
-        serving = asyncio.create_task(server.serve([listener]))
-        yield listener.getsockname()[1]
-        server.should_exit = True
-        await serving
 
 
 async def test_subscribers_receive_events(host: SessionHost, access: Authenticator, port: int) -> None:

@@ -3,7 +3,7 @@
 from playwright.async_api import expect
 
 from tests.app.server.stage_pages import HURRY, connect, press_next
-from tests.app.server.test_page import join
+from tests.helpers.class_pages import join
 
 
 async def leave(tablet):

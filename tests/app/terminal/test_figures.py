@@ -5,7 +5,7 @@ from contextlib import closing
 import pytest
 
 from app.course.catalogue import find_lesson
-from tests.app.terminal.test_main_path import ENTER, RIGHT, Typist
+from tests.helpers.newcomer import ENTER, RIGHT, Typist
 from tests.helpers.real_terminal import Terminal
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("pseudo-terminals")]

@@ -27,6 +27,7 @@ from chain.replay import Bookmark, record
 from chain.units import COIN, SECOND
 from chain.wallet.address import decode_address
 from chain.wallet.secret import Secret
+from tests.helpers.leaving import change_run, choose, open_run, quit_program
 from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play
 
 pytestmark = pytest.mark.crossing
@@ -43,26 +44,6 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path / "home"))
     Keystore(tmp_path / "home/wallet.json", cost=CHEAPEST).create(Secret(PHRASE), Secret(PASSWORD))
     return tmp_path / "home"
-
-
-async def choose(player: Player, title: str) -> None:
-    await player.press("M")
-    await player.type(title)
-    await player.press("enter")
-
-
-async def change_run(player: Player, *keys: str) -> None:
-    before = player.session
-    await player.press(*keys)
-    await player.until(lambda: player.session is not before and not player.app.life_cycle.is_switching)
-    player.session.is_playing = False
-    await player.until(lambda: player.session.catch_up_us is None)
-
-
-async def open_run(player: Player, text: str) -> None:
-    await player.press("o")
-    await player.type(text)
-    await change_run(player, "enter")
 
 
 def list_captions(player: Player) -> list[tuple[str, str]]:
@@ -161,12 +142,6 @@ THINGS = {
 
 
 # Ways of leaving
-
-
-async def quit_program(player: Player) -> None:
-    await player.press("ctrl+q")
-    await player.until(lambda: player.app.return_code is not None)
-    assert player.app.return_code == 0
 
 
 async def begin_new_run(player: Player) -> None:

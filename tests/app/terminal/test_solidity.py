@@ -10,7 +10,7 @@ import pytest
 from app.run.sharing import read_line
 from chain.contracts.artifact import read_artifact
 from chain.simulation.commands import PublishContract
-from tests.app.terminal.test_main_path import LEFT, RIGHT, Clicker, Typist
+from tests.helpers.newcomer import LEFT, RIGHT, Clicker, Typist
 from tests.helpers.real_terminal import ROOT, Terminal
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("pseudo-terminals")]

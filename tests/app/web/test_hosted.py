@@ -15,7 +15,7 @@ from app.course.sets import build_set
 from app.course.view import describe
 from app.web.hosted import HostedLesson, HostedSet, Suspended
 from chain.errors import CommandRefused
-from tests.app.web.test_web_lesson import wait
+from tests.helpers.web_player import wait
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 

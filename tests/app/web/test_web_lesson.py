@@ -3,7 +3,6 @@
 import re
 from pathlib import Path
 
-import msgspec
 import pytest
 
 from app.base.storage.errors import MissingFile
@@ -19,8 +18,7 @@ from chain.errors import ChainroomError
 from chain.units import SECOND
 from tests.helpers.lesson_files import choose_sample, list_second_edition
 from tests.helpers.web_lessons import CAST_LESSON, FIGURE_LESSON, LESSON
-
-MAX_TICKS = 100_000
+from tests.helpers.web_player import wait
 
 
 @pytest.fixture
@@ -28,15 +26,6 @@ def saves(tmp_path: Path) -> Saves:
     get_own().mkdir(parents=True)
     (get_own() / "sample.toml").write_text(LESSON, encoding="utf-8")
     return Saves(tmp_path / "saves", tmp_path / "shipped", print)
-
-
-def wait(lesson: WebLesson) -> dict:
-    lesson.session.speed = 1000
-    for _ in range(MAX_TICKS):
-        if not lesson.session.is_playing:
-            break
-        lesson.tick(0.01)
-    return msgspec.to_builtins(lesson.describe())
 
 
 def begin(saves: Saves) -> WebLesson:

@@ -13,7 +13,7 @@ from app.course.syllabus import list_exams
 from app.web.hosted import HostedLesson
 from app.web.web_lesson import WebLesson
 from tests.app.course.homework.homework_files import run_grade
-from tests.app.course.homework.test_sets import answer, begin, finish
+from tests.helpers.web_player import answer, begin, finish
 
 EXAM = "exam-consensus"
 

@@ -14,7 +14,6 @@ from app.course.homework.hand_in import build_set_hand_in
 from app.course.homework.links import prepare_link, read_assignment, read_set
 from app.course.points import compute_percent
 from app.course.sets import build_set, find_set, remember_set
-from app.course.solving import play_entries
 from app.course.syllabus import list_exams, read_short_path
 from app.web.history import is_overtaken, read_visits
 from app.web.web_lesson import WebLesson
@@ -22,6 +21,7 @@ from app.web.web_set import describe_list, retake_exam
 from chain.errors import ChainroomError
 from tests.app.course.homework.homework_files import run_grade
 from tests.helpers.web_lessons import LESSON
+from tests.helpers.web_player import answer, begin, finish
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 
@@ -41,31 +41,6 @@ def assign(*names: str) -> str:
     result = CliRunner().invoke(cli, ["lesson", "assign", *names, *options])
     assert result.exit_code == 0, result.output
     return json.loads(result.stdout)[0]["link"].removeprefix(f"{SITE}#")
-
-
-def begin(target: str, saves: Saves) -> WebLesson:
-    page = WebLesson(target, saves)
-    page.act("guess", {"answer": "0"})
-    return page
-
-
-def answer(page: WebLesson, *, is_right: bool = True) -> None:
-    run = page.run
-    run.go_on()
-    run.leave_moment()
-    wrong = (wrong.values for wrong in run.lesson.wrong if wrong.step == run.progress.number and wrong.values)
-    values = run.progress.step.solution if is_right else next(wrong)
-    run.enter(run.progress.fill_values(values, run.world, run.session.now_us))
-    assert play_entries(run) == is_right
-    page.tick(0)
-
-
-def finish(page: WebLesson) -> None:
-    while not page.progress.is_done:
-        answer(page)
-    page.act("continue", {})
-    if review := page.run.lesson.review:
-        page.act("review", {"answer": str(review.right - 1)})
 
 
 def list_states(target: str, saves: Saves) -> list[str]:

@@ -23,7 +23,8 @@ from app.web.hosted import HostedLesson
 from app.web.web_lesson import WebLesson
 from app.web.web_set import describe_list
 from tests.app.course.homework.homework_files import play_homework, read_results, run_grade
-from tests.app.web.test_web_lesson import wait
+from tests.helpers.own_lessons import OWN_EXAM
+from tests.helpers.web_player import wait
 
 pytestmark = pytest.mark.statistics
 
@@ -35,28 +36,6 @@ ALL_TASKS = [name for exam in list_exams().values() for name in exam.task_names]
 TASKS = ALL_TASKS if IS_FULL else SAMPLE
 RELEASED = Path(__file__).parents[3] / "released/files"
 ANA = "code=k7&student=Ana"
-OWN_EXAM = (
-    """
-kind = "exam"
-title = "Sums"
-idea = "Add."
-scenario = "quiet"
-begin = "1s"
-review = { ask = "Which?", answers = ["This", "That"], right = 1, reveal = "Secret." }
-"""
-    + 2
-    * """
-[[step]]
-text = ""
-task = "Add 3 and 4."
-button = "Answer"
-input = [{ key = "sum", label = "Sum", min = 1, max = 9 }]
-solution = { sum = "7" }
-goal = { is = "puzzle", holds = "number('sum') == 7", says = "Secret." }
-setback = [{ holds = "True", says = "Secret." }]
-figure = { is = "chart", of = "formula", x = "sum", y = "number('sum')", label = "Sum", says = "Drag." }
-"""
-)
 
 
 def open_saves(folder: Path) -> Saves:

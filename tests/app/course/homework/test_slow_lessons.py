@@ -20,8 +20,8 @@ from chain.errors import TooMuchWork
 from chain.replay import record
 from chain.work import limit_work
 from tests.app.course.homework.homework_files import read_results, run_grade, write_save
-from tests.app.terminal.course.test_set_list import arrive, start
 from tests.helpers.real_terminal import Terminal
+from tests.helpers.terminal_sets import arrive, start
 
 LESSON = """
 title = "Slow"

@@ -10,30 +10,15 @@ from click.testing import CliRunner
 
 from app.cli import lesson_grade
 from app.cli.root import cli
-from app.course.catalogue import adopt_text, get_own
+from app.course.catalogue import get_own
 from app.course.homework import grading
-from app.course.homework.assignment import Assignment
 from app.course.homework.grading import TOO_MUCH
-from app.course.runs import perform
 from app.web.desk import Choices, Desk
-from chain.replay import record
-from chain.units import SECOND
-from tests.app.course.homework.homework_files import play_homework, run_grade, write_save
+from tests.app.course.homework.homework_files import play_homework, run_grade
+from tests.helpers.idle_homework import LESSON, play
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 
-LESSON = """
-title = "Start"
-idea = "Nodes start."
-scenario = "quiet"
-before = ["0s stop n00 n01 n02 n03 n04 n05"]
-begin = "1s"
-
-[[step]]
-text = ""
-task = "Start a node."
-goal = { is = "condition", holds = "online == 1", says = "Done." }
-"""
 CLASS = "Name,Start\nAna,55\nBen,\n"
 LONG_S = 1500
 
@@ -46,12 +31,6 @@ def small_limits(tmp_path, monkeypatch):
     monkeypatch.setattr(grading, "RECORD_WORK", 0)
     get_own().mkdir(parents=True, exist_ok=True)
     (get_own() / "start.toml").write_text(LESSON, "utf-8")
-
-
-def play(student: str, idle_s: int, *, is_solved: bool = True) -> bytes:
-    run = Assignment(adopt_text("start", LESSON), student).build_start()
-    perform(run, [f"{idle_s}s start-node node=0"] if is_solved else [], run.now_us + (idle_s + 2) * SECOND)
-    return write_save(record(run))
 
 
 def read_marks(content: str = "") -> list[tuple[str, str, str]]:

@@ -24,9 +24,9 @@ from chain.consensus.registry import PROTOCOLS
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
 from chain.units import COIN, SECOND
-from tests.app.test_known_chain import NODES, draw_faults
-from tests.app.test_proposals import VARIANTS
 from tests.helpers.payer import PAYEE, Payer
+from tests.helpers.protocol_variants import VARIANTS
+from tests.helpers.random_faults import NODES, draw_faults
 
 SEEDS = range(8) if os.environ.get("CHAINROOM_FULL") else (1,)
 

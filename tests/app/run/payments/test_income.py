@@ -24,9 +24,9 @@ from chain.ledger.actions import Create
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
 from chain.units import COIN, SECOND
-from tests.app.test_known_chain import NODES, draw_faults
-from tests.app.test_proposals import VARIANTS
 from tests.helpers.payer import PAYEE, Payer
+from tests.helpers.protocol_variants import VARIANTS
+from tests.helpers.random_faults import NODES, draw_faults
 
 pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))

@@ -13,7 +13,7 @@ import pytest
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_node_head
 from app.run.contracts.calls import build_create
-from app.run.payments.tokens import TokenReader, encode_call
+from app.run.payments.tokens import TokenReader
 from app.run.payments.transaction_view import TransactionViews
 from app.run.payments.transaction_words import DECLINED, YOU, describe_deed, describe_why
 from app.timeline.follow.captions import Captioner
@@ -29,7 +29,7 @@ from chain.contracts.library import load_artifact
 from chain.ledger.actions import Call, Transfer
 from chain.simulation import commands as c
 from chain.units import COIN, Address
-from tests.helpers.payer import PAYEE, Payer
+from tests.helpers.payer import PAYEE, Payer, call, deploy
 
 pytestmark = pytest.mark.statistics
 SEEDS = range(8) if os.environ.get("CHAINROOM_FULL") else (1,)
@@ -70,14 +70,6 @@ def build_token(kind="String[8]", symbol='"GLD"', charge=0, deducted=0):
     """Return the deployment of a token that has no ``decimals()``, and is named later."""
     source = SOURCE.format(kind=kind, symbol=symbol, charge=charge, deducted=deducted)
     return build_create(compile_vyper(source), ())
-
-
-def deploy(payer, action):
-    return payer.include(payer.send(action, gas=1_200_000)).receipt.created
-
-
-def call(payer, token, *call):
-    return payer.send(Call(token, 0, encode_call(*call)), gas=150_000)
 
 
 def pay(payer, token, units):

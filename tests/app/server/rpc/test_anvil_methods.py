@@ -17,9 +17,9 @@ from chain.simulation.commands import SetNextBlock
 from chain.units import Address
 from tests.app.server.rpc.conftest import Call
 from tests.app.server.rpc.random_calls import build_kzg_input, write_word
-from tests.app.server.rpc.test_dev_chain import ask, dev_user, host  # noqa: F401
-
-# ruff: noqa: F811
+from tests.helpers.dev_chain import ask as ask  # noqa: PLC0414  # a fixture
+from tests.helpers.dev_chain import dev_user as dev_user  # noqa: PLC0414  # a fixture
+from tests.helpers.dev_chain import host as host  # noqa: PLC0414  # a fixture
 
 SHOP = "0x" + "77" * 20
 DAY_S = 86_400

@@ -3,19 +3,15 @@
 import asyncio
 import gzip
 import json
-from collections.abc import Awaitable, Callable
-from pathlib import Path
-from typing import Any
 
 import pytest
 
-from app.base.storage.saves import Saves
 from app.run.address_holders import Holders
 from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.session import Session
 from app.server.host import SessionHost
-from app.server.rpc.caller import Caller, Service
-from app.server.rpc.chains import build_dev_chain, give_chain_id, list_accounts
+from app.server.rpc.caller import Caller
+from app.server.rpc.chains import build_dev_chain, give_chain_id
 from app.server.rpc.console import Console
 from chain.contracts.library import load_artifact
 from chain.crypto.keccak import compute_keccak
@@ -23,29 +19,13 @@ from chain.errors import ChainroomError
 from chain.replay import iter_verification, record
 from chain.scenario import apply_settings, build
 from chain.units import Address
-from tests.app.server.rpc.conftest import meet
+from tests.helpers.dev_chain import Call
+from tests.helpers.dev_chain import ask as ask  # noqa: PLC0414  # a fixture
+from tests.helpers.dev_chain import dev_user as dev_user  # noqa: PLC0414  # a fixture
+from tests.helpers.dev_chain import host as host  # noqa: PLC0414  # a fixture
 
-Call = Callable[..., Awaitable[Any]]
 ETHER = 10**18
 NO_POOL = {"pending": {}, "queued": {}}
-
-
-@pytest.fixture
-def host(tmp_path: Path) -> SessionHost:
-    return SessionHost(
-        Session(build(build_dev_chain(read_shipped_scenario("ethereum-dev")))), Saves(tmp_path / "saves")
-    )
-
-
-@pytest.fixture
-def dev_user(host: SessionHost) -> Caller:
-    teacher = meet(host, role="teacher")  # first, since the latest service determines whether the run is kept
-    return Caller(Service(host, teacher.service.access, list_accounts()), 0, teacher.grant, {})
-
-
-@pytest.fixture
-def ask(call: Call, dev_user: Caller) -> Call:
-    return lambda method, *parameters: call(method, *parameters, caller=dev_user)
 
 
 async def test_automine_mines_a_block_for_each_transaction(ask: Call) -> None:

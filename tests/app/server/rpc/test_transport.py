@@ -18,7 +18,6 @@ from app.server.host import SessionHost
 from app.server.rate_limit import BURST
 from app.server.rpc.transport import MAX_REQUESTS, answer
 from tests.app.server.rpc.conftest import meet, run
-from tests.app.server.test_serving import port as port  # noqa: PLC0414  # a fixture
 
 Call = Callable[..., Awaitable[Any]]
 

@@ -12,10 +12,11 @@ from app.terminal.course.whole_screen import LessonScreen
 from app.terminal.menu import build_menu
 from app.terminal.shell.keys_in_force import describe_way, find_bindings, find_key
 from app.terminal.shell.menu import find_entries
-from tests.app.base.test_commands import HIDDEN_KEYS, ROOT
+from tests.helpers.hidden_keys import HIDDEN_KEYS
 from tests.helpers.quiet_pilot import in_menu
 from tests.helpers.wallet_player import play, play_with_coins
 
+ROOT = Path(__file__).parents[4]
 AT_HOME = {
     "wallet": ("views/wallet/", "timeline/key_card.py"),
     "contracts": ("terminal/views/contracts/",),

@@ -8,8 +8,8 @@ import pytest
 from app.terminal.autosave import Autosave
 from app.terminal.shell.dialogs import TextDialog
 from chain.units import SECOND
-from tests.app.terminal.timeline.test_undo import pay, undo
 from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.undoing import pay, undo
 from tests.helpers.wallet_player import play, play_with_coins
 
 

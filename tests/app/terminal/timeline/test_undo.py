@@ -12,7 +12,6 @@ from app.terminal.shell.menu import find_entries
 from app.terminal.timeline.bookmarks import find_moments
 from app.terminal.timeline.follow import FollowPage
 from app.terminal.timeline.undo import COMPUTING, IN_LESSON, NO_PAYMENT, NOT_SIGNED
-from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.consensus.registry import PROTOCOLS
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
@@ -20,10 +19,11 @@ from chain.scenario import apply_settings
 from chain.simulation.commands import RequestCoins, StopNode, SubmitTransaction, TakeNode
 from chain.simulation.signer import Signer
 from chain.units import COIN, SECOND
-from tests.app.terminal.views.wallet.test_send_token import deploy
 from tests.helpers.payer import Payer
 from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.undoing import count_signed, pay, undo
 from tests.helpers.wallet_player import play, play_with_coins
+from tests.helpers.wallet_steps import deploy
 
 
 @pytest.fixture
@@ -32,27 +32,8 @@ def home(tmp_path, monkeypatch):
     return tmp_path
 
 
-def count_signed(session):
-    return sum(isinstance(entry.command, SubmitTransaction) for entry in session.simulation.log)
-
-
 def find_first(app, words):
     return find_entries([build_palette(app), *list_offers(app)], words)[0]
-
-
-async def pay(player, name, amount):
-    await player.pay(name, amount)
-    await player.press("enter")
-    await player.until(lambda: not isinstance(player.app.screen, ReviewDialog))
-    if isinstance(player.app.screen, FollowPage):
-        await player.leave_following()
-    player.session.is_playing = False
-
-
-async def undo(player, *keys):
-    left = player.session
-    await player.press(*in_menu("undo"), *keys)
-    await player.until(lambda: player.session is not left and player.session.catch_up_us is None)
 
 
 async def test_a_newcomer_undoes_a_payment_and_returns_to_it_after_a_restart(home):

@@ -9,7 +9,7 @@ from app.base.storage.saves import read_save_file
 from app.run.saves.run_list import RunList
 from app.run.saves.starting import Source
 from chain.units import SECOND
-from tests.app.terminal.test_leaving import change_run, choose, open_run, quit_program
+from tests.helpers.leaving import change_run, choose, open_run, quit_program
 from tests.helpers.wallet_player import play, play_with_coins
 
 RELEASED = Path(__file__).parents[3] / "released" / "files"

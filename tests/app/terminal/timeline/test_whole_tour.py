@@ -12,20 +12,14 @@ from pathlib import Path
 
 import pytest
 
-from app.terminal.shell.presses import MOMENT_S
 from tests.helpers.installing import ROOT, ROUTES, find_packages, install
 from tests.helpers.real_terminal import Terminal
+from tests.helpers.tour_offers import READING_S, find_offer
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("pseudo-terminals")]
 ENTER = "\r"
-READING_S = MOMENT_S + 0.3
 AGAIN_AFTER_S = 3.0
 """Time after which a press is repeated if the program says that it came too soon."""
-OFFERS = re.compile(
-    r"\[↵\] "
-    "(Tour|Pay Omar 5 coins|Sign and send|Cut the network and pay again|Heal the network|See what happens next"
-    "|Race it under Tendermint|Continue the tour|Watch your story|Share it|Done|OK|Finish the tour)"
-)
 CAPTION = "You paid Omar 5 CR."
 BESIDE_OTHER_MODULES = """
 import chainroom
@@ -41,12 +35,6 @@ def installed(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathF
     if request.param != "wheel" and not os.environ.get("CHAINROOM_FULL"):
         pytest.skip("another build and another tour: set CHAINROOM_FULL=1")
     return install(request.param, tmp_path_factory.mktemp(request.param))
-
-
-def find_offer(shown: str) -> str:
-    """Return the button that enter presses. A dialog's stands above the tour's line."""
-    found = OFFERS.search(shown)
-    return found[1] if found else ""
 
 
 def read_offer(terminal: Terminal) -> str:

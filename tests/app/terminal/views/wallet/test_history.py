@@ -10,9 +10,9 @@ from app.terminal.shell.forms import Dialog
 from chain.simulation import commands as c
 from chain.units import COIN
 from chain.wallet.address import encode_address
-from tests.app.terminal.views.wallet.test_menu import choose, fill
 from tests.helpers.quiet_pilot import in_menu
 from tests.helpers.wallet_player import Player, play_with_coins
+from tests.helpers.wallet_steps import choose, fill
 
 
 async def mine(player: Player, node: int, count: int) -> None:

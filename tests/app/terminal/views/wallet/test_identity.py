@@ -10,12 +10,10 @@ from chain.ledger.actions import Transfer
 from chain.units import COIN
 from chain.wallet.address import decode_address
 from chain.wallet.secret import Secret
-from tests.app.terminal.views.wallet.test_menu import OTHER_PHRASE, choose, fill, write
 from tests.helpers.wallet_player import PASSWORD, play, play_with_coins
+from tests.helpers.wallet_steps import FIRST, OTHER_PHRASE, SECOND, choose, fill, write
 
 THIRD_PHRASE = "letter advice cage absurd amount doctor acoustic avoid letter advice cage above"
-FIRST = "cr1qh0c7q29twyxfhzg32fskp5jsv59e98nnd05ft5"
-SECOND = "cr1qdx66gjzvm7wymf7u28j9r3z6jwek8nn7xfa5pf"
 
 
 @pytest.fixture

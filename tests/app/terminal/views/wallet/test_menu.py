@@ -30,7 +30,8 @@ from chain.units import COIN, SECOND
 from chain.wallet.address import decode_address, encode_address
 from chain.wallet.secret import Secret
 from tests.helpers.quiet_pilot import in_menu
-from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
+from tests.helpers.wallet_player import PASSWORD, PHRASE, play, play_with_coins
+from tests.helpers.wallet_steps import OTHER_PHRASE, choose, fill, write
 
 SIZES = [(80, 24), (120, 36)]
 SMALL, LARGE = (SIZES, SIZES) if os.environ.get("CHAINROOM_FULL") else (SIZES[:1], SIZES[1:])
@@ -40,40 +41,12 @@ ITEMS = [item.key for item in MENU if item.key]
 LOCK = "app.page('wallet_dialogs.manage:lock')"
 BAKERY = decode_address("cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")
 OTHER_PASSWORD = "orange bicycle 52"
-OTHER_PHRASE = "zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo wrong"
 
 
 @pytest.fixture(autouse=True)
 def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     return tmp_path
-
-
-async def choose(player: Player, name: str) -> None:
-    """Open the menu, leaving a field if necessary, and select an item."""
-    if isinstance(player.app.screen.focused, Input):
-        await player.press("escape")
-    await player.press("e")
-    menu = await player.expect(MenuScreen)
-    title = next(item.title for item in MENU if name in item.key)
-    menu.options.highlighted = [entry.title for entry in menu.entries].index(title)
-    await player.press("enter")
-
-
-async def fill(player: Player, *texts: str) -> None:
-    """Fill in the fields of a form in order, and submit it."""
-    dialog = player.app.screen
-    assert isinstance(dialog, Dialog)
-    for field, text in zip(dialog.query(Input), texts, strict=True):
-        field.value = text
-    dialog.form.main.press()
-
-
-async def write(player: Player, text: str) -> None:
-    """Type a text, and confirm the dialog."""
-    dialog = await player.expect(TextDialog)
-    dialog.query_one(TextArea).text = text
-    await player.press("f2")
 
 
 async def test_every_menu_item_opens_in_both_sizes_and_closes_on_a_click(home: Path) -> None:

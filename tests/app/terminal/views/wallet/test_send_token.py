@@ -8,7 +8,6 @@ import pytest
 from textual import events
 
 from app.base.formatting import format_coins
-from app.run.contracts.calls import build_create
 from app.run.payments.token_units import choose_units
 from app.run.payments.tokens import Token
 from app.terminal.shell.dialogs import ChoiceDialog
@@ -16,23 +15,10 @@ from app.terminal.wallet_dialogs.dialogs import ContactDialog, ReviewDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
 from app.views.wallet.holdings import Holding, read_unit
 from app.views.wallet.payments import Payments
-from chain.contracts.library import load_artifact
 from chain.errors import ChainroomError
 from chain.units import Address
 from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play_with_coins
-
-
-async def deploy(player: Player, symbol: str, decimals: int = 2) -> None:
-    """Give the account ten of a new token."""
-    payments = player.app.payments
-    action = build_create(load_artifact("token"), ("Pizza", symbol, decimals, 10 * 10**decimals))
-    payments.submit(payments.sign(payments.prepare(player.app.account, action, gas_limit=700_000)))
-    await settle(player)
-
-
-async def settle(player: Player) -> None:
-    await player.advance(1)
-    await player.advance_until(lambda: not player.wallet.view.balance.committed)
+from tests.helpers.wallet_steps import deploy, settle
 
 
 async def sign(player: Player) -> None:

@@ -9,9 +9,8 @@ from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.views.wallet.multisig_proposals import format_proposal
 from app.views.wallet.unsent_proposals import UnsentProposals
 from chain.units import COIN
-from tests.app.terminal.views.wallet.test_identity import FIRST, SECOND
-from tests.app.terminal.views.wallet.test_menu import choose, fill, write
 from tests.helpers.wallet_player import play_with_coins
+from tests.helpers.wallet_steps import FIRST, SECOND, choose, fill, write
 
 
 @pytest.fixture(autouse=True)

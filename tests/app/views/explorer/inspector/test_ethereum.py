@@ -3,26 +3,10 @@
 import pytest
 
 from app.run.payments.tokens import encode_call
-from chain.contracts.ethereum_transaction import EthereumEnvelope, sign_ethereum
-from chain.contracts.evm.message import Authorization
 from chain.contracts.rlp import decode_rlp, encode_rlp
-from chain.crypto.secp256k1 import N, compute_address
+from chain.crypto.secp256k1 import N
 from tests.app.views.explorer.inspector.builders import Verdict
-
-KEY = 12345
-SIGNER = compute_address(KEY)
-OTHER = b"\x22" * 20
-PLAIN = EthereumEnvelope(
-    2, 1, nonce=0, gas_limit=10**6, max_fee_per_gas=9, max_tip_per_gas=9, to=b"\x11" * 20, value=0, data=b""
-)
-
-
-def sign(**changes):
-    return sign_ethereum(PLAIN._replace(**changes), KEY)
-
-
-def delegate(target):
-    return {"type": 4, "authorizations": (Authorization(1, target, nonce=0, y_parity=0, r=1, s=1),)}
+from tests.helpers.raw_ethereum import OTHER, SIGNER, delegate, sign
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from chain.contracts.rlp import decode_rlp, encode_rlp
 from chain.crypto import secp256k1
 from chain.crypto.keccak import compute_keccak
 from tests.app.views.explorer.inspector.builders import Verdict
-from tests.app.views.explorer.inspector.test_ethereum import KEY, OTHER, SIGNER, delegate, sign
+from tests.helpers.raw_ethereum import KEY, OTHER, SIGNER, delegate, sign
 
 BLOB_HASH = b"\1" + bytes(31)
 TOKENS = f"tokens at 0x{'11' * 20}"
