@@ -21,7 +21,7 @@ from app.course.forms import is_plain_payment, write_payment
 from app.course.hints import build_hint, count_hints
 from app.course.lesson import Question, Values
 from app.course.progress import Progress
-from app.course.records import abridge, find_first, find_first_answer, has_missed
+from app.course.records import digest_entries, find_first, find_first_answer, has_missed
 from app.course.runs import get_student
 from app.course.wording import Reader
 from app.run.actions.language import Plan, parse_actions
@@ -408,7 +408,7 @@ class LessonRun:
         if first is None and progress.records_answers:
             text = f"Step {number} was answered."
             self._record(LessonRecord(progress.begin_us, text, "first", step=number, fields=dict(entries)))
-        elif first is not None and abridge(first.fields) != abridge(entries):
+        elif first is not None and digest_entries(first.fields) != digest_entries(entries):
             self._judge_first(number, "wrong", TAKEN_BACK)
 
     def _judge_first(self, number: int, verdict: Verdict, text: str) -> None:

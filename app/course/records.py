@@ -58,7 +58,7 @@ def find_first_entries(records: Iterable[LessonRecord], step: int) -> dict[str, 
     return {} if first is None or DIGEST in first.fields else first.fields
 
 
-def abridge(entries: Mapping[str, str]) -> str:
+def digest_entries(entries: Mapping[str, str]) -> str:
     """Return a few letters by which an answer is recognised when it is given again."""
     return entries.get(DIGEST) or digest("answer", repr(sorted(entries.items())).encode()).hex()[:DIGEST_LETTERS]
 

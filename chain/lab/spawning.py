@@ -14,7 +14,7 @@ NEEDS_GUARD: Final = 'put the call of run_sweep, and what follows it, under `if 
 NEEDS_FILE: Final = "define `measure` with `def` at the top level of a file"
 
 
-def find_obstacle(measure: object) -> str:
+def find_spawning_problem(measure: object) -> str:
     """Return what the caller has to change before new processes can be used; empty if nothing."""
     is_script = hasattr(sys.modules["__main__"], "__file__")
     if is_script and not _is_call_guarded():

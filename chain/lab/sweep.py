@@ -15,7 +15,7 @@ from chain.consensus.file_loading import call_with_files
 from chain.consensus.registry import list_files
 from chain.errors import ChainroomError
 from chain.lab.compare import compute_score, describe_refusals
-from chain.lab.spawning import find_obstacle
+from chain.lab.spawning import find_spawning_problem
 from chain.rules_version import RULES_VERSION
 from chain.scenario import Scenario, apply_settings, build, to_table
 from chain.simulation.simulation import Simulation
@@ -154,7 +154,7 @@ def run_sweep(
 def _run_trials(trials: list[Trial], measures: list[Measure]) -> Iterator[TrialResult]:
     # forked processes know all that the caller has defined; other systems can't fork safely
     can_fork = sys.platform == "linux"
-    if not can_fork and (obstacle := find_obstacle(measures[0] if measures else None)):
+    if not can_fork and (obstacle := find_spawning_problem(measures[0] if measures else None)):
         print(f"This sweep runs on one core. To use all of them, {obstacle}", file=sys.stderr)
         yield from (compute_result(trial, measures) for trial in trials)
         return

@@ -15,7 +15,7 @@ from app.course.history import SavedAttempt
 from app.course.lesson import Lesson
 from app.course.points import compute_score
 from app.course.progress import Progress
-from app.course.records import DIGEST, DIGEST_LETTERS, abridge, find_first, find_first_answer
+from app.course.records import DIGEST, DIGEST_LETTERS, digest_entries, find_first, find_first_answer
 from app.run.lesson_records import Kind, LessonRecord, Verdict
 from chain.errors import ChainroomError
 from chain.units import TimeUs
@@ -107,7 +107,7 @@ def _write_step(records: Sequence[LessonRecord], number: int) -> str:
     if first is None:
         return helps
     letter = next(letter for letter, verdict in VERDICTS.items() if verdict == first.verdict)
-    return f"{letter}{helps}-{abridge(first.fields)}" if first.verdict == "open" else f"{letter}{helps}"
+    return f"{letter}{helps}-{digest_entries(first.fields)}" if first.verdict == "open" else f"{letter}{helps}"
 
 
 def _write_version(revision: int) -> str:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from app.course.points import compute_score
 from app.course.progress import Progress
-from app.course.records import abridge, find_first_answer, grade_review
+from app.course.records import digest_entries, find_first_answer, grade_review
 from app.run.lesson_records import LessonRecord
 
 
@@ -42,7 +42,7 @@ def read_try(progress: Progress, records: Sequence[LessonRecord], seed: int) -> 
         points = parts[index].points
         if first is not None or points:
             is_judged = points or (first is not None and first.verdict in ("wrong", "shown"))
-            entries = abridge(first.fields) if first else ""
+            entries = digest_entries(first.fields) if first else ""
             answers.append(Answer(index, entries, points if is_judged else None))
     if (review := grade_review(progress.lesson, records)) in ("right", "wrong"):
         answers.append(Answer(len(counted), review, parts[-1].points))

@@ -50,7 +50,7 @@ from app.views.wallet.multisig_proposals import (
 )
 from app.views.wallet.payment_history import describe_other
 from app.views.wallet.payments import Draft, build_action
-from app.views.wallet.proposal_obstacles import find_obstacle
+from app.views.wallet.proposal_obstacles import find_proposal_obstacle
 from app.views.wallet.scheduled_payments import Scheduled
 from chain.errors import ChainroomError, InvalidTransaction, describe_error
 from chain.ledger.actions import Transfer
@@ -322,7 +322,7 @@ async def _choose_proposal(app: WalletProgram, kept: Sequence[MultisigProposal])
             title = f"{phrase.verb} {phrase.object}"
         sender = holders.describe(proposal.policy.address)
         note = f"from {sender}, {len(proposal.signatures)} of {proposal.policy.threshold} signatures"
-        if obstacle := find_obstacle(proposal, app.payments):
+        if obstacle := find_proposal_obstacle(proposal, app.payments):
             note = f"{obstacle.label} · {note}"
         choices.append(Choice(str(index), title, note))
     choices.append(Choice("other", "Open another one", "from pasted text or a file"))

@@ -17,7 +17,7 @@ from app.views.wallet.multisig_proposals import (
     MultisigProposal,
     format_proposal,
 )
-from app.views.wallet.proposal_obstacles import find_obstacle
+from app.views.wallet.proposal_obstacles import find_proposal_obstacle
 
 _MAIN_BUTTON: Final[dict[str, Any]] = {"classes": "entry", "variant": "primary"}
 
@@ -34,7 +34,7 @@ class ProposalDialog(Dialog):
         self.proposal = proposal
         self._names = tuple(names)
         self._can_sign = can_sign
-        self._obstacle = find_obstacle(proposal, app.payments)
+        self._obstacle = find_proposal_obstacle(proposal, app.payments)
         actions = (
             ("Sign", self._sign, self.SIGN_KEY, "sign"),
             ("Copy", self._copy, "y", "copy"),

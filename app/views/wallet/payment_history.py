@@ -40,7 +40,7 @@ from app.run.payments.transaction_words import (
 )
 from app.run.protocols.finality import Promise
 from app.views.wallet.balances import AccountView, sort_history
-from app.views.wallet.short_names import cut_apart
+from app.views.wallet.distinct_names import cut_apart
 from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN_SYMBOL, Address

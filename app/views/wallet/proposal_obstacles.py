@@ -19,7 +19,7 @@ class Obstacle(NamedTuple):
     is_refused: bool = True
 
 
-def find_obstacle(proposal: MultisigProposal, payments: Payments) -> Obstacle | None:
+def find_proposal_obstacle(proposal: MultisigProposal, payments: Payments) -> Obstacle | None:
     """Return why the wallet's node would refuse a payment now, or that it would replace a waiting one."""
     transaction = proposal.transaction
     sender = proposal.policy.address

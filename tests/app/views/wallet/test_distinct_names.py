@@ -3,7 +3,7 @@
 import pytest
 from rich.cells import cell_len
 
-from app.views.wallet.short_names import cut_apart
+from app.views.wallet.distinct_names import cut_apart
 
 FAMILIES = [
     ("Main", "Main (Wallet)", "Main (Wallet 2)", "Main (Wallet 3)", "Main (Wallet 23)"),
