@@ -30,7 +30,7 @@ from app.tab.bridge import open_saves, send, send_file
 from app.tab.loop import TabLoop, finish_in_turns
 from app.tab.merge import Merge, import_archive, read_export
 from app.tab.page import PageHost
-from app.tab.start import import_terminal
+from app.tab.terminal_imports import import_terminal
 from app.web.history import is_overtaken, read_visits
 from app.web.hosted import HostedSet
 from app.web.web_set import describe_list, retake_exam

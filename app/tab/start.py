@@ -1,24 +1,10 @@
 """The first module that the worker imports. The browser stores Python's memory afterwards, for later visits."""
 
 import gc
-from functools import cache
 from importlib import import_module
 
 from app.tab import crypto, on_demand
-
-USED_LATER = (
-    "app.terminal.autosave",
-    "app.views.contracts.exploits",
-    "app.run.saves.last_run",
-    "app.timeline.timeline",
-    "numpy.ma",
-    "rich._unicode_data.unicode17-0-0",
-    "textual.drivers.headless_driver",
-    "textual.layouts.factory",
-    "textual.layouts.stream",
-    "textual.pilot",
-    "textual.scrollbar",
-)
+from app.tab.terminal_imports import import_terminal
 
 
 def import_program(has_terminal: bool) -> object:
@@ -27,17 +13,9 @@ def import_program(has_terminal: bool) -> object:
     crypto.install()
     on_demand.install()
     import_module("app.tab.solidity").install()
-    main = import_module("app.tab.main")
+    from app.tab import main  # only now that the replacements are installed
+
     if has_terminal:
         import_terminal()
     gc.freeze()
     return main
-
-
-@cache
-def import_terminal() -> None:
-    """Import Textual and the program's views."""
-    gc.disable()  # until the program has started
-    views = [tab.module for tab in import_module("app.terminal.main_screen").TABS]
-    for module in ("app.tab.driver", "app.tab.program", *views, *USED_LATER):
-        import_module(module)
