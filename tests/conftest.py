@@ -47,6 +47,9 @@ from tests.helpers.forked import fork_command
 if TYPE_CHECKING:
     from playwright.async_api import Browser, Page
 
+HELPERS = {f"tests.helpers.{path.stem}" for path in Path(__file__).with_name("helpers").glob("*.py")}
+pytest.register_assert_rewrite(*HELPERS - sys.modules.keys())  # so that their failed assertions show the values
+
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # otherwise each program that a test starts compiles all modules again
 sys.dont_write_bytecode = False
 gc.set_threshold(8_000_000, 10, 10)  # hardly ever during a test; see ``collect_garbage``
