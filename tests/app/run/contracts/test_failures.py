@@ -11,7 +11,7 @@ from app.run.contracts.contracts import ContractLibrary
 from app.run.contracts.failures import LARGE_BLOCK_GAS, LARGE_BLOCKS, describe_failure, explain_failure, explain_refusal
 from app.run.saves.starting import read_shipped_scenario
 from app.views.contracts.debugger_panels import describe_outcome
-from chain.contracts.abi import Abi, encode_arguments
+from chain.contracts.abi import Abi
 from chain.contracts.artifact import Artifact, read_artifact
 from chain.contracts.evm import Account, Context, MemoryHost, Message, execute_message
 from chain.contracts.library import iter_names, load_artifact
@@ -20,19 +20,11 @@ from chain.ledger.parameters import NINE_DECIMALS
 from chain.scenario import build
 from chain.units import COIN, Address
 from chain.wallet.address import encode_ethereum_address
+from tests.helpers.memory_contracts import ALICE, BOB, deploy
 
-ALICE = Address(b"\x0a" * 20)
-BOB = Address(b"\x0b" * 20)
 LOOPS = Address(b"\x0c" * 20)
 MATERIAL = Path(__file__).parents[3] / "chain/contracts/material"
 LEDGER = MATERIAL / "Ledger.json"
-
-
-def deploy(host: MemoryHost, artifact: Artifact, *arguments: object) -> Address:
-    code = artifact.bytecode + encode_arguments(artifact.abi.constructor.inputs, arguments)
-    created = execute_message(host, Context(), Message(ALICE, None, 10**7, 0, code)).created
-    assert created is not None
-    return created
 
 
 @pytest.fixture

@@ -17,7 +17,7 @@ from chain.contracts.tracer import trace_message
 from chain.errors import ChainroomError
 from chain.scenario import build
 from chain.units import COIN
-from tests.app.run.contracts.test_failures import ALICE, BOB, deploy
+from tests.helpers.memory_contracts import ALICE, BOB, deploy
 
 SHOP = """
 from ethereum.ercs import IERC20

@@ -5,120 +5,26 @@ import re
 from pathlib import Path
 
 from textual import events
-from textual.widgets import Button, Input, OptionList
+from textual.widgets import Button, Input
 
 from app.base.entities import Entity
 from app.base.formatting import format_coins
-from app.base.storage.encryption import CHEAPEST
-from app.base.storage.keystore import Keystore
-from app.base.storage.paths import get_wallet_file
 from app.cli.sources import read_scenario
 from app.run.address_holders import Holders
 from app.run.contracts.calls import build_call, build_create, describe_call
 from app.run.contracts.contracts import ContractLibrary, list_deployed
 from app.terminal.shell.dialogs import ChoiceDialog
-from app.terminal.views.contracts.contracts import ContractsView
 from app.terminal.views.contracts.debugger import DebuggerScreen
-from app.terminal.views.contracts.desk import ContractDesk
 from app.terminal.views.contracts.editor import ArtifactDialog
 from app.terminal.views.explorer.entity import EntityPage
-from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from app.terminal.widgets.virtual_table import VirtualTable
 from chain.scenario import build
-from chain.simulation.commands import RequestCoins
 from chain.units import COIN, SECOND, TimeUs
-from chain.wallet.secret import Secret
+from tests.helpers.contract_author import Person
 
 VIEWS = ("contracts",)
 LEDGER = json.loads((Path(__file__).parents[4] / "chain/contracts/material/Ledger.json").read_text())
 TWO = {"contracts": {"Ledger.sol": {"Ledger": LEDGER, "Twin": LEDGER}}}
-
-
-class Person:
-    """A user on the contracts screen."""
-
-    def __init__(self, app, pilot):
-        self.app = app
-        self.pilot = pilot
-
-    @property
-    def view(self):
-        return self.app.home.query_one(ContractsView)
-
-    @property
-    def desk(self):
-        return self.app.home.query_one(ContractDesk)
-
-    async def settle(self):
-        for _ in range(4):
-            self.app.show()
-        await self.pilot.pause()
-
-    async def make_wallet(self, coins):
-        account = Keystore(get_wallet_file(), cost=CHEAPEST).create(
-            Secret("abandon " * 11 + "about"), Secret("violet tractor 81"), label="Maya"
-        )
-        wallets = self.app.wallets
-        wallets.reload()
-        wallets.unlock(Secret("violet tractor 81"))
-        self.app.submit(RequestCoins(0, account.address, coins))
-        self.app.play(60)
-        await self.pilot.pause()
-
-    async def paste_artifact(self, document, choose):
-        await self.pilot.press("L")
-        await self.app.wait_until(lambda: isinstance(self.app.screen, ArtifactDialog))
-        self.app.screen.query_one(Input).post_message(events.Paste(json.dumps(document, indent=2)))
-        dialog = self.app.screen
-        await self.app.wait_until(
-            lambda: isinstance(self.app.screen, ChoiceDialog) and self.app.screen.query(OptionList)
-        )
-        assert dialog.query_one(Input).value == ""  # it never went through the field
-        self.app.screen.query_one(OptionList).highlighted = choose
-        await self.pilot.press("enter")
-        await self.app.wait_until(lambda: self.app.screen is self.app.home and bool(self.view.library.own))
-        await self.settle()
-
-    async def choose(self, name):
-        """Select a function; an empty name is the constructor."""
-        options = self.desk.query_one(OptionList)
-        options.highlighted = next(
-            index for index, function in enumerate(self.desk.functions) if name in (function.name, function.signature)
-        )
-        await self.app.wait_until(lambda: self.desk._chosen is self.desk.functions[options.highlighted])
-        await self.pilot.pause()
-
-    async def press(self, button, *texts):
-        """Fill in the form, press one of its buttons, and return the answer."""
-        fields = list(self.desk.query("#form-args Input").results(Input))
-        for field, text in zip(fields, texts, strict=True):
-            field.value = text
-        self.desk.answer("")
-        self.desk.query_one(f"#form-{button}", Button).press()
-        await self.app.wait_until(lambda: self.read() or isinstance(self.app.screen, ReviewDialog))
-        return self.read()
-
-    async def send(self, *texts):
-        """Fill in the form, review, sign, and wait for a block."""
-        await self.press("send", *texts)
-        await self.app.wait_until(lambda: isinstance(self.app.screen, ReviewDialog))
-        await self.pilot.pause()
-        review = self.app.get_text()
-        await self.pilot.press("enter")
-        await self.app.wait_until(lambda: self.app.screen is self.app.home and "Sent" in self.read())
-        self.app.play(120)
-        await self.settle()
-        return review
-
-    def read(self):
-        return str(self.desk.query_one("#form-answer").content)
-
-    async def inspect_step(self, panel):
-        """Show a panel of the selected contract, and return its table."""
-        self.view.show_panel(panel)
-        await self.settle()
-        table = self.view.query_one(f"#panel-{panel}", VirtualTable)
-        return [" | ".join(cell.text for cell in table.get_row(row)) for row in range(table.count)]
 
 
 async def test_a_pasted_contract_is_deployed_called_and_debugged(start_still):

@@ -15,8 +15,8 @@ from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
 from app.terminal.views.contracts.source_area import EXAMPLES, SourceArea
 from chain.contracts.library import load_artifact
 from chain.units import COIN
-from tests.app.terminal.views.contracts.test_desk import Person
 from tests.app.views.contracts.built_projects import SOURCE, build_with_foundry
+from tests.helpers.contract_author import Person
 
 VIEWS = ("contracts",)
 SHOP = """pragma solidity ^0.8.0;

@@ -10,7 +10,7 @@ from app.run.saves.starting import DEFAULT_SCENARIO
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.views.contracts.ether import WORKSHOP
 from chain.wallet.address import encode_ethereum_address
-from tests.app.terminal.views.contracts.test_solidity_screens import Student
+from tests.helpers.contract_author import Student
 
 pytestmark = pytest.mark.usefixtures("solidity")
 VIEWS = ("contracts", "wallet")

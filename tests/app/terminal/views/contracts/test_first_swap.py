@@ -9,7 +9,7 @@ from app.run.contracts.calls import build_call
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from app.terminal.wallet_dialogs.pay import review_and_send
 from chain.units import COIN
-from tests.app.terminal.views.contracts.test_desk import Person
+from tests.helpers.contract_author import Person
 
 VIEWS = ("contracts",)
 SWAP = ("1 WCR", "0.5 USD", "coin", "[pool]", "Maya", "now + 1 hour")

@@ -4,7 +4,7 @@ import pytest
 
 from app.terminal.wallet_dialogs.dialogs import AccountDialog
 from chain.units import COIN
-from tests.app.terminal.views.contracts.test_solidity_screens import Student
+from tests.helpers.contract_author import Student
 
 VIEWS = ("contracts",)
 

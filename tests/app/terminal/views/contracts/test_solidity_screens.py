@@ -4,39 +4,17 @@ import re
 from pathlib import Path
 
 import pytest
-from textual import events
 
 from app.run.saves.starting import DEFAULT_SCENARIO
 from app.terminal.views.contracts.debugger import DebuggerScreen
 from app.views.contracts.ether import WORKSHOP
 from chain.contracts.artifact import read_artifact
 from chain.simulation.commands import PublishContract
-from tests.app.terminal.views.contracts.test_desk import Person
+from tests.helpers.contract_author import Student
 
 pytestmark = pytest.mark.usefixtures("solidity")
 VIEWS = ("contracts", "wallet")
 PAWNSHOP = (Path(__file__).parents[4] / "chain/contracts/material/Pawnshop.sol").read_text(encoding="utf-8")
-
-
-class Student(Person):
-    async def see(self, pattern, *keys):
-        """Press keys, and wait for a text."""
-        await self.pilot.press(*keys)
-        await self.app.wait_until(lambda: re.search(pattern, self.app.get_text()))
-        await self.settle()
-
-    async def arrive(self, scenario):
-        await self.app.wait_until(lambda: self.app.run_shown.simulation.scenario.name == scenario)
-        self.app.play(120)
-        await self.settle()
-
-    async def compile(self, source, expected):
-        await self.pilot.press("3", "f")
-        self.app.play(90)
-        await self.see("Edit a contract", "5", "n")
-        self.app.post_message(events.Paste(source))
-        await self.see("Solidity +▼")
-        await self.see(expected, "ctrl+r")
 
 
 async def test_a_contract_with_prices_in_ether_works_after_a_plain_start(start_still):
