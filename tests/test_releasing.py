@@ -90,7 +90,8 @@ def test_the_workflow_runs_the_walk_and_the_tests_that_cross_features() -> None:
     marker = re.compile(r"^pytestmark = .*pytest\.mark\.crossing", re.MULTILINE)
     tests = (ROOT / "tests/app").rglob("test_*.py")
     crossing = {path.stem.removeprefix("test_") for path in tests if marker.search(path.read_text(encoding="utf-8"))}
-    assert crossing >= {"walk", "leaving", "what_the_author_saw", "proposals", "known_chain", "every_protocol"}
+    assert crossing >= {"walk", "walk_under_other_protocols", "walk_under_stake", "walk_under_votes"}
+    assert crossing >= {"leaving", "what_the_author_saw", "proposals", "known_chain", "every_protocol"}
 
 
 @pytest.mark.parametrize(
