@@ -191,7 +191,7 @@ class Payments:
             return f"This is a replay. Press esc, then {name_key('run.branch')}, to branch here and try again."
         return "" if self.session.is_live else PAST
 
-    def find_obstacle(self, account: WalletAccount) -> str:
+    def find_sender_refusal(self, account: WalletAccount) -> str:
         """Return why the node would refuse any transaction of an account, and what to do; empty if it wouldn't."""
         head = self.world.view(self.node, self.session.cursor_us).get_head()
         try:

@@ -154,7 +154,7 @@ class ContractDesk(ContractForm):
         if account is None:
             return NO_ACCOUNT
         payments = self.app.payments
-        return payments.find_hindrance(account) or payments.find_obstacle(account) or self.ether_warning
+        return payments.find_hindrance(account) or payments.find_sender_refusal(account) or self.ether_warning
 
     def _explain_missing_library(self) -> str:
         if self._artifact is None or self._contract is not None:
@@ -430,7 +430,7 @@ class ContractDesk(ContractForm):
         if not self.ether_warning and (units := explain_ether(request.value, self.app.ledger)):
             return units
         if trial.result is None and request.value:
-            return self.app.payments.find_obstacle(account)
+            return self.app.payments.find_sender_refusal(account)
         return ""
 
     def offer_room(self) -> None:
@@ -494,7 +494,9 @@ class ContractDesk(ContractForm):
         lines = [f"fee about {fee}, at most {highest}", f"on Ethereum {format_ethereum_fee(trial.result.gas_used)}"]
         if draft.problem is None:
             return lines, payments.find_hindrance(account)
-        return lines, payments.find_obstacle(account) or f"{draft.problem.message}. {get_advice(draft.problem.rule)}"
+        return lines, payments.find_sender_refusal(
+            account
+        ) or f"{draft.problem.message}. {get_advice(draft.problem.rule)}"
 
 
 def _is_number(field: Parameter) -> bool:
