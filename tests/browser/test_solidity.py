@@ -94,7 +94,7 @@ async def test_a_pasted_token_is_compiled_deployed_called_and_debugged(desktop: 
         await press(page, "Escape", *["ArrowDown"] * 4, "Enter")
         await see(page, "donate()")
         await send(page, r"Sent\.")
-        await expect(page.locator(".xterm-rows")).to_contain_text(re.compile(r"\(Silver\)\s+2\s"))
+        await expect(page.locator(".xterm-rows")).to_contain_text(re.compile(r"Silver \(token\)\s+2\s"))
         await press(page, "d")
         await step_to(page, "ArrowRight", r"function\s_transfer")
         await step_to(page, "ArrowLeft", r"_transfer\(msg\.sender")
