@@ -494,9 +494,8 @@ class ContractDesk(ContractForm):
         lines = [f"fee about {fee}, at most {highest}", f"on Ethereum {format_ethereum_fee(trial.result.gas_used)}"]
         if draft.problem is None:
             return lines, payments.find_hindrance(account)
-        return lines, payments.find_sender_refusal(
-            account
-        ) or f"{draft.problem.message}. {get_advice(draft.problem.rule)}"
+        refusal = payments.find_sender_refusal(account)
+        return lines, refusal or f"{draft.problem.message}. {get_advice(draft.problem.rule)}"
 
 
 def _is_number(field: Parameter) -> bool:
