@@ -28,8 +28,12 @@ NOTED: Final = 1024
 """Number of notes that may wait for the next record."""
 
 
-class Record(msgspec.Struct, frozen=True, array_like=True, gc=False):
-    """An event in the history."""
+class Record(msgspec.Struct, frozen=True, array_like=True, dict=True):
+    """An event in the history.
+
+    A refusal may be displayed in other words than those in the digest. They are kept outside the fields, so that every
+    record exports and compares by the same five.
+    """
 
     time_us: TimeUs
     kind: str
@@ -54,24 +58,22 @@ class Record(msgspec.Struct, frozen=True, array_like=True, gc=False):
     @property
     def reason(self) -> str:
         """The message of a refusal, as people read it."""
-        return self.recorded
+        return self._sentence or self.recorded
 
     def describe(self) -> str:
         """Return the detail as people read it."""
-        return self.detail
-
-
-class _RewordedRecord(Record, frozen=True):
-    """A refusal that is displayed in other words than those in the digest."""
-
-    sentence: str = ""
+        return f"{self.rule}: {self._sentence}" if self._sentence else self.detail
 
     @property
-    def reason(self) -> str:
-        return self.sentence
+    def _sentence(self) -> str:
+        sentence: str = vars(self).get("sentence", "")
+        return sentence
 
-    def describe(self) -> str:
-        return f"{self.rule}: {self.sentence}"
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), msgspec.structs.astuple(self), vars(self) or None
+
+    def __copy__(self) -> "Record":
+        return self  # it is immutable, and msgspec would copy only the fields
 
 
 _Texts = tuple[str, str, str, bytes | None]
@@ -96,8 +98,10 @@ class Records(LazyList[Record]):
         kind, detail, sentence, subject = self._texts[index]
         if subject is None:
             subject = bytes(self._subjects[HASH_BYTES * index : HASH_BYTES * (index + 1)])
-        fields = TimeUs(self._times[index]), kind, self._nodes[index], subject, detail
-        return _RewordedRecord(*fields, sentence) if sentence else Record(*fields)
+        record = Record(TimeUs(self._times[index]), kind, self._nodes[index], subject, detail)
+        if sentence:
+            vars(record)["sentence"] = sentence
+        return record
 
     def append(self, record: Record, sentence: str = "") -> None:
         """Add the next record."""

@@ -1,14 +1,20 @@
 """The text of a refused command enters the digest, so rewording a message must not change it."""
 
+import copy
+import csv
+import io
+import pickle
 from typing import Any
 
+import msgspec
 import pytest
-from msgspec.structs import replace
+from msgspec.structs import asdict, astuple, replace
 
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
 from chain.scenario import build, convert_scenario
 from chain.simulation import commands as c
+from chain.simulation.history import Record
 from chain.simulation.signer import Signer
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, TimeUs
@@ -53,3 +59,15 @@ def test_an_overspending_payment_is_displayed_in_other_words_than_it_is_recorded
     assert refusal.detail.startswith("ledger/balance: the account has 0, needs 1.0")
     assert refusal.reason.startswith("the account needs 1.0")
     assert simulation.compute_digest()[:16] == "ebbba5a30cabac1e"  # as in 0.10.0
+
+
+def test_a_reworded_refusal_exports_five_fields_and_keeps_its_words_in_copies() -> None:
+    records = run_with(REFUSED["place"]).history.records
+    [refusal] = [record for record in records if record.kind == "refused-command"]
+    assert refusal.reason != refusal.recorded
+
+    csv.DictWriter(io.StringIO(), Record.__struct_fields__).writerows(map(asdict, records))
+    assert len(astuple(refusal)) == len(msgspec.json.decode(msgspec.json.encode(refusal))) == 5
+    assert {refusal} == {Record(*astuple(refusal))}
+    for other in (copy.copy(refusal), copy.deepcopy(refusal), pickle.loads(pickle.dumps(refusal))):
+        assert (other, other.reason, other.describe()) == (refusal, refusal.reason, refusal.describe())
