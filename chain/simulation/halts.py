@@ -100,6 +100,11 @@ def list_gaps(world: World, canonical: Sequence[BlockRecord]) -> list[Gap]:
     return [*(Gap(*pair) for pair in pairwise(times_us)), Gap(times_us[-1], world.now_us, is_ongoing=True)]
 
 
+def has_losing_blocks(world: World, gap: Gap) -> bool:
+    """Return whether blocks were added in a gap. They have all lost, and none was the first at its height."""
+    return any(gap.since_us < joined_us < gap.until_us for _, joined_us in Joining(world).list_joined())
+
+
 def list_halts(world: World, gaps: Sequence[Gap]) -> list[Gap]:
     """Return the gaps that are too long for a working network."""
     if is_on_demand(world):

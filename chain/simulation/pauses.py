@@ -98,6 +98,16 @@ def compute_pace(world: World, holders: int, *, is_first: bool = False) -> Pace:
     return Pace(first_us, first_us + long_us - usual_us) if is_first else Pace(usual_us, long_us)
 
 
+def compute_expected_us(world: World, pause: Pause) -> int:
+    """Return the time within which a healthy network ends a pause.
+
+    Under EOS's rule, the first takes between two rounds, from which the limits are derived, and three.
+    """
+    rules = world.consensus.rules
+    is_slower = pause.is_first and isinstance(rules, DelegatedRules) and rules.is_eos
+    return pause.pace.long_us if is_slower else pause.pace.usual_us
+
+
 def is_paused(world: World, at_us: TimeUs, head: BlockRecord, find_final: Callable[[TimeUs], BlockRecord]) -> bool:
     """Return whether a chain is in a long pause at a moment, given a function for its final block at any time."""
     if not _is_finality_due(world):

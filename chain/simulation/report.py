@@ -15,10 +15,10 @@ from chain.simulation import commands as c
 from chain.simulation.command_base import get_node
 from chain.simulation.facts import compute_wait, find_resumption, find_split_off, is_never_final
 from chain.simulation.faults import ActiveFault
-from chain.simulation.halts import Gap, compute_sync_delay_us, list_gaps, list_halts
+from chain.simulation.halts import Gap, compute_sync_delay_us, has_losing_blocks, list_gaps, list_halts
 from chain.simulation.history import Record
 from chain.simulation.joining import Joining
-from chain.simulation.pauses import Pause, list_mentioned, list_pauses
+from chain.simulation.pauses import Pause, compute_expected_us, list_mentioned, list_pauses
 from chain.simulation.reorgs import find_reorgs
 from chain.simulation.safety import count_lost_finals, counts_signers, list_conflicting_finals
 from chain.simulation.simulation import Simulation
@@ -39,6 +39,15 @@ _REQUESTS: Final = (
     c.GrantAccess,
     c.GrantSending,
 )
+
+
+class Period(dict[str, Any]):
+    """A halt or a pause in a verdict. Its attributes make its description exact, and are no part of the JSON."""
+
+    has_losing_blocks = False
+    """Whether blocks were made during a halt, off the best chain."""
+    expected_seconds = 0.0
+    """The time within which a healthy network ends such a pause."""
 
 
 def compute_report(simulation: Simulation) -> dict[str, Any]:
@@ -88,9 +97,21 @@ def compute_verdict(world: World) -> dict[str, Any]:
         "finality_stuck_seconds": sum(gap.span_us for gap in halts["finality"]) / SECOND,
         "final_blocks": min(world.get_finalized().height, len(canonical)),
         "payments_not_final": _count_not_final(world, canonical),
-        "halts": [{"of": kind, **_write_period(gap)} for kind, periods in halts.items() for gap in periods],
+        "halts": [_write_halt(world, kind, gap) for kind, periods in halts.items() for gap in periods],
         "notes": _compute_notes(world, path, pauses, delays.late_us),
     }
+
+
+def _write_halt(world: World, kind: str, gap: Gap) -> Period:
+    halt = Period(of=kind, **_write_period(gap))
+    halt.has_losing_blocks = kind == "blocks" and has_losing_blocks(world, gap)
+    return halt
+
+
+def _write_pause(world: World, pause: Pause) -> Period:
+    period = Period(**_write_period(pause.gap), usual_seconds=pause.pace.usual_us / SECOND, is_first=pause.is_first)
+    period.expected_seconds = compute_expected_us(world, pause) / SECOND
+    return period
 
 
 def _write_period(gap: Gap) -> dict[str, Any]:
@@ -121,10 +142,7 @@ def _compute_notes(world: World, path: list[BlockRecord], pauses: list[Pause], l
         "waiting_payments": len(waiting),
         "longest_wait_seconds": (world.now_us - waiting[0].submitted_us) / SECOND if waiting else 0.0,
         "late_finality_seconds": late_us / SECOND,
-        "finality_pauses": [
-            {**_write_period(pause.gap), "usual_seconds": pause.pace.usual_us / SECOND, "is_first": pause.is_first}
-            for pause in list_mentioned(world, pauses)
-        ],
+        "finality_pauses": [_write_pause(world, pause) for pause in list_mentioned(world, pauses)],
     }
 
 

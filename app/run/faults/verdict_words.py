@@ -10,7 +10,7 @@ from chain.units import SECOND
 Verdict = Mapping[str, Any]
 Notes = Mapping[str, Any]
 Period = Mapping[str, Any]
-"""A halt, or a long pause of finality."""
+"""A halt, or a long pause of finality. Unless it was read from JSON, it is the engine's ``Period``."""
 NOTE_MARK: Final = "*"
 
 
@@ -24,6 +24,8 @@ _HALT_WORDS: Final = {
     "blocks": _HaltWords("The chain has halted", "The chain halted", "no block was added"),
     "finality": _HaltWords("Finality is stuck", "Finality was stuck", "no block became final"),
 }
+_SPLIT_WORDS: Final = _HaltWords("The best chain has halted", "The best chain halted", "it gained no block")
+"""For halts in which a losing branch grew."""
 
 
 def describe_failures(verdict: Verdict) -> list[str]:
@@ -80,7 +82,7 @@ def find_longest(periods: Sequence[Period]) -> Period:
 
 def describe_usual(pause: Period) -> str:
     """Return what a long pause of finality compares with."""
-    usual = format_seconds(pause["usual_seconds"])
+    usual = format_seconds(getattr(pause, "expected_seconds", pause["usual_seconds"]))
     if pause["is_first"]:
         return f"The first block usually becomes final within {usual}."
     return f"Finality usually advances every {usual}."
@@ -102,9 +104,10 @@ def _describe_halts(verdict: Verdict, kind: str) -> str:
     halts = [halt for halt in verdict["halts"] if halt["of"] == kind]
     if not halts:
         return ""
-    words = _HALT_WORDS[kind]
     latest = halts[-1]
     longest = find_longest(halts)
+    is_split = getattr(latest if latest["is_ongoing"] else longest, "has_losing_blocks", False)
+    words = _SPLIT_WORDS if is_split else _HALT_WORDS[kind]
     lead = words.ongoing if latest["is_ongoing"] else words.over
     if latest["is_ongoing"] and latest is not longest:
         sentences = [
@@ -113,6 +116,8 @@ def _describe_halts(verdict: Verdict, kind: str) -> str:
         ]
     else:
         sentences = [f"{lead}: {words.lack} for {_describe_longest(halts)}."]
+    if is_split:
+        sentences.insert(1, "Blocks were still made on another branch.")
     pauses = verdict.get("notes", {}).get("finality_pauses", ())
     if pause := next((pause for pause in pauses if _is_same(pause, longest)), None):
         sentences.append(describe_usual(pause))

@@ -2,6 +2,7 @@
 
 import csv
 import json
+import re
 from collections.abc import Callable
 from pathlib import Path
 
@@ -207,3 +208,41 @@ def test_an_early_stall_says_that_part_of_it_is_normal(chainroom: Chainroom) -> 
     assert "from 00:00:00 to the end. That includes the normal wait for the first final block." in shown
     assert "between new blocks" not in shown
     assert "between new blocks" in chainroom("run", "split.toml", "--until", "50s").stdout
+
+
+@pytest.mark.parametrize(("producers", "order"), [(4, "fixed"), (7, "fixed"), (6, "shuffled")])
+def test_a_healthy_eos_network_is_final_within_the_stated_wait(
+    chainroom: Chainroom, producers: int, order: str
+) -> None:
+    settings = (f"producers={producers}", "repetitions=1", "interval=1s", f"order={order}")
+    options = ("eos", "--nodes", str(producers), *(f"--set=consensus.{setting}" for setting in settings))
+    stopped = (*options, "--until", "2m", "--fault", "1s stop half")
+    stated_s = re.search(r"usually becomes final within ([\d.]+) s", chainroom("run", *stopped).stdout)[1]
+    assert (
+        f"within {stated_s} s"
+        in chainroom("lab", "compare", *stopped, "--consensus", "delegated-proof-of-stake").stdout
+    )
+    assert json.loads(chainroom("run", *options, "--until", f"{stated_s}s", "--json").stdout)["verdict"]["final_blocks"]
+    [pause] = json.loads(chainroom("run", *stopped, "--json").stdout)["verdict"]["notes"]["finality_pauses"]
+    assert pause == {
+        "from_seconds": 0,
+        "seconds": 120,
+        "is_ongoing": True,
+        "usual_seconds": 2 * producers,
+        "is_first": True,
+    }
+
+
+def test_a_halt_does_not_deny_the_blocks_of_a_shorter_side(chainroom: Chainroom) -> None:
+    settings = (
+        "consensus.interval=30s",
+        "consensus.slots_per_epoch=32",
+        "traffic.rate_per_s=0.05",
+        "ledger.chain_id=1",
+    )
+    options = ("--nodes=9", "--seed=9822", "--until=96m", "--fault=3695s partition half for 814s")
+    printed = chainroom("run", "classroom-pos", *options, *(f"--set={setting}" for setting in settings)).stdout
+    assert printed.splitlines()[0] == (
+        "The best chain halted: it gained no block for 4 min 00 s, from 01:07:00. "
+        "Blocks were still made on another branch."
+    )
