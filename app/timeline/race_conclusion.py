@@ -140,14 +140,16 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     paid = f"puts {what} in a block after {wait}"
     if course.is_undone:
         return f"{paid} but undoes it{_describe_return(course)}"
+    finished = f"makes {what} final after {format_span(last.at_us - course.sent_us)}"
     if not is_canonical:
-        return f"{paid} but only on your node's own branch"
+        done = f"{finished}," if last.stage == "final" else paid
+        return f"{done} but only on your node's own branch"
     if last.stage == "final" and course.is_one_sided:
-        return f"makes {what} final after {format_span(last.at_us - course.sent_us)}, but not for all nodes"
+        return f"{finished}, but not for all nodes"
     if last.stage == "final" and is_contrasted:
         return f"makes {what} wait {wait} but never undoes it"
     if last.stage == "final":
-        return f"makes {what} final after {format_span(last.at_us - course.sent_us)}"
+        return finished
     if course.state == "final":
         return f"{paid} but makes it final only for other nodes"
     return f"{paid} but doesn't make it final"
@@ -158,4 +160,9 @@ def _describe_return(course: PaymentCourse) -> str:
     stage = course.turns[-1].stage
     if stage not in ("in a block again", "final"):
         return " for good" if stage == "dropped" else ""
-    return ", then includes it again" if course.state in _ON_CHAIN else ", then has it only on your node's own branch"
+    if course.state not in _ON_CHAIN:
+        return ", then has it only on your node's own branch"
+    if stage != "final":
+        ending = "makes it final only for other nodes" if course.state == "final" else "doesn't make it final"
+        return f", then includes it again but {ending}"
+    return ", then includes it again and makes it final" + (", but not for all nodes" if course.is_one_sided else "")

@@ -340,3 +340,21 @@ def test_a_race_over_a_long_fault_says_how_far_it_looked():
 def test_the_larger_side_of_a_lasting_cut_does_not_speak_for_the_network():
     run, _ = pay_during("proof-of-work", 1, ["partition n05"])
     assert race(run).conclusion.text.count("but not for all nodes") == 2
+
+
+@pytest.mark.statistics
+@pytest.mark.parametrize("seed", [1, 2, 3, 4])
+def test_both_are_said_to_make_it_final_whichever_side_of_a_lasting_cut_leads(seed):
+    heat = race(pay_during("proof-of-work", seed, ["partition half"])[0], "ghost")
+    assert [list_stages(lane)[-1] for lane in heat.lanes] == ["final", "final"]
+    assert heat.conclusion.text.count(" final after ") == 2
+
+
+@pytest.mark.statistics
+def test_the_conclusion_says_which_protocol_makes_an_undone_payment_final():
+    run, _ = pay_during("proof-of-work", 4, ["partition n00 for 4m", "stop n03 n04 n05"])
+    heat = race(run, "proof-of-stake")
+    assert [list_stages(lane)[-1] for lane in heat.lanes] == ["final", "in a block again"]
+    mining, staking = heat.conclusion.text.split("; ")
+    assert mining.endswith("includes it again and makes it final")
+    assert "includes it again but doesn't make it final" in staking
