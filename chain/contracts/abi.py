@@ -208,12 +208,13 @@ class Abi:
                     continue
         return None
 
-    def explain_revert(self, data: bytes, write: WriteValue | None = None) -> str:
-        """Explain a revert: its message, panic, custom error with values, or raw bytes."""
+    def explain_revert(self, data: bytes, write: WriteValue | None = None, *, is_whole: bool = False) -> str:
+        """Explain a revert: its message, panic, custom error with values, or raw bytes, which may be shortened."""
         if not data:
             return "reverted without a reason"
         reason = self._decode_revert(data, write or _write_plainly)
-        return f"reverted with {_format_raw(data)}" if reason is None else reason
+        raw = f"0x{data.hex()}" if is_whole else _format_raw(data)
+        return f"reverted with {raw}" if reason is None else reason
 
     def describe_revert_data(self, data: bytes) -> str:
         """Return only the reason, for a sentence that already says that the call reverted."""

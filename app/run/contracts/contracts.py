@@ -192,7 +192,8 @@ class ContractLibrary:
         known = (abi for abi in abis if any(error.selector == data[:SELECTOR_BYTES] for error in abi.errors))
         if holders is None:  # only Solidity has errors with values
             return next(known, abi).explain_revert(data, partial(format_value, describe=encode_ethereum_address))
-        return next(known, abi).explain_revert(data, partial(write_value, holders=holders))
+        write = partial(write_value, holders=holders)
+        return next(known, abi).explain_revert(data, write, is_whole=holders.is_in_full)
 
 
 @cache

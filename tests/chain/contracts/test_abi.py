@@ -142,6 +142,11 @@ def test_explains_revert_data(data: bytes, words: str) -> None:
     assert TOKEN.explain_revert(data) == words
 
 
+def test_unknown_revert_data_is_whole_for_copying():
+    assert TOKEN.explain_revert(bytes(65)).endswith("…")
+    assert TOKEN.explain_revert(bytes(65), is_whole=True) == f"reverted with 0x{'00' * 65}"
+
+
 def test_reads_tuples_from_json() -> None:
     """Components become a tuple, whatever follows the word ``tuple``."""
     function = TOKEN.get_function("get")
