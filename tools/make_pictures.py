@@ -18,6 +18,7 @@ from tempfile import TemporaryDirectory
 from typing import Final
 
 from pictures.film import Film, draw, read_frame
+from pictures.labels import add_labels
 from pictures.stage import StillApp, open_program
 from pictures.teaching import take_desk, take_teacher
 from pictures.terminal import Photographer, build_picture
@@ -37,6 +38,15 @@ ROOT: Final = Path(__file__).resolve().parents[1]
 FOLDER: Final = ROOT / "docs" / "screenshots"
 DELIVERY_CAPTION: Final = 3
 """The caption of ``payment-taken-back`` at which the thief's chain is ahead, and still secret."""
+SCREEN_PARTS: Final = {
+    "HeaderBar": "Header",
+    "TabBar": "Tabs",
+    "NetworkView": "Screen",
+    "LiveStrip": "Latest blocks",
+    "TransportBar": "Timeline",
+    "KeyHints": "Key line",
+}
+"""The widgets that First steps explains, with its names for them."""
 
 
 async def settle(app: StillApp, pilot: Pilot[None]) -> None:
@@ -119,6 +129,18 @@ def pay(app: StillApp, coins: int, memo: str) -> None:
     app.payments.submit(app.payments.sign(app.payments.prepare(app.wallets.accounts[0], payment)))
 
 
+async def take_screen() -> Film:
+    """Name the parts of the Network screen, after a payment."""
+    async with open_program("sandbox", rows=28) as (app, pilot):
+        fund_wallet(app)
+        await press_at(app, pilot, 4 * MINUTE)
+        pay(app, 5, "two loaves")
+        await press_at(app, pilot, 5 * MINUTE)
+        await settle(app, pilot)
+        labels = {app.screen.query_one(widget).region.y: name for widget, name in SCREEN_PARTS.items()}
+        return Film("The parts of the screen", [add_labels(read_frame(app), labels)])
+
+
 async def take_wallet() -> bytes:
     """Show the Wallet after two payments."""
     async with open_program("sandbox", rows=24) as (app, pilot):
@@ -156,6 +178,7 @@ async def take_runs() -> bytes:
 
 SVG_PICTURES: Final = {
     "opening": film_tour,
+    "screen": take_screen,
     "lesson": take_lesson,
     "recording": take_recording,
     "debugger": take_debugger,
