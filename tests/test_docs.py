@@ -72,6 +72,13 @@ def test_every_page_can_be_reached_from_the_readme() -> None:
     assert [name for page, name in zip(PAGES, NAMES, strict=True) if page not in reached] == []
 
 
+def test_the_contents_list_every_page() -> None:
+    """The contracts have a list of their own."""
+    lists = ["docs/README.md", "docs/contracts/README.md"]
+    listed = {(ROOT / name).parent / link for name in lists for link in re.findall(r"\]\(([^)#]+)", read(name))}
+    assert set((ROOT / "docs").rglob("*.md")) - listed == {ROOT / "docs" / "README.md"}
+
+
 # Commands -------------------------------------------------------------------------------------------------------------
 
 

@@ -38,6 +38,13 @@ def test_the_sample_report_is_an_excerpt_of_the_real_one() -> None:
     assert select_excerpt(json.loads(result.stdout), sample) == sample
 
 
+@pytest.mark.statistics
+def test_the_sample_verdict_is_the_real_one() -> None:
+    [call] = [call for call in get_calls("docs/report.md") if "classroom-pos" in call]
+    [sample] = [block for block in get_blocks("docs/report.md", "text") if "stuck" in block]
+    assert CliRunner().invoke(cli, call).stdout.startswith(sample)
+
+
 def test_the_sample_response_has_the_fields_of_a_real_one(serve: Serve) -> None:
     sample = json.loads(get_blocks("docs/serving.md", "json")[0])
     path = re.search(r"'http://127.0.0.1:8000(.+)'", read("docs/serving.md"))[1]

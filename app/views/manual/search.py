@@ -13,7 +13,7 @@ _REFERENCE: Final = 0.25
 _WEIGHTS: Final = {
     "first-steps": 2,
     **dict.fromkeys(("wallet", "saves", "faults", "attacks", "glossary"), 1.5),
-    **dict.fromkeys(("keys", "commands", "rules", "scenarios", "measurements", "report"), _REFERENCE),
+    **dict.fromkeys(("README", "keys", "commands", "rules", "scenarios", "measurements", "report"), _REFERENCE),
 }
 """What a newcomer needs counts more. References list everything of a kind, and so mention most words in passing."""
 _FILLERS: Final = frozenset(

@@ -65,7 +65,7 @@ async def test_searches_the_manual_and_follows_its_links(start_still: Any) -> No
         await app.wait_until(lambda: isinstance(app.screen, ManualContents))
         await pilot.pause()
         await pilot.press("enter", "pagedown")
-        await app.wait_until(lambda: "Make a key and pay" in app.get_text())
+        await app.wait_until(lambda: "The timeline, above the key line" in app.get_text())
         await pilot.press("pageup", "right", "enter")
         await app.wait_until(lambda: "Manual · Concepts" in app.get_text())
 
