@@ -82,7 +82,7 @@ def find_longest(periods: Sequence[Period]) -> Period:
 
 def describe_usual(pause: Period) -> str:
     """Return what a long pause of finality compares with."""
-    usual = format_seconds(getattr(pause, "expected_seconds", pause["usual_seconds"]))
+    usual = format_seconds(getattr(pause, "expected_seconds", 0.0) or pause["usual_seconds"])
     if pause["is_first"]:
         return f"The first block usually becomes final within {usual}."
     return f"Finality usually advances every {usual}."

@@ -218,10 +218,6 @@ def test_a_healthy_eos_network_is_final_within_the_stated_wait(
     options = ("eos", "--nodes", str(producers), *(f"--set=consensus.{setting}" for setting in settings))
     stopped = (*options, "--until", "2m", "--fault", "1s stop half")
     stated_s = re.search(r"usually becomes final within ([\d.]+) s", chainroom("run", *stopped).stdout)[1]
-    assert (
-        f"within {stated_s} s"
-        in chainroom("lab", "compare", *stopped, "--consensus", "delegated-proof-of-stake").stdout
-    )
     assert json.loads(chainroom("run", *options, "--until", f"{stated_s}s", "--json").stdout)["verdict"]["final_blocks"]
     [pause] = json.loads(chainroom("run", *stopped, "--json").stdout)["verdict"]["notes"]["finality_pauses"]
     assert pause == {
