@@ -27,7 +27,7 @@ from chain.network.parameters import MAX_NODES, NetworkParameters
 from chain.network.placement import build_places, check_place
 from chain.randomness import draw_below, draw_bytes, draw_normal
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION, merge_tables, read_earlier_defaults
-from chain.schema import AlreadyReported, read_toml
+from chain.schema import AlreadyReported, list_keys, read_toml
 from chain.simulation.anchoring import Anchoring
 from chain.simulation.commands import Command, CutLink, Fault, OpenLink, SetLinkLag
 from chain.simulation.fault_base import get_parameters
@@ -158,7 +158,7 @@ def find_kind(table: Mapping[str, Any]) -> Kind:
 
 def load_scenario(text: str, name: str, *, file_name: str = "") -> Scenario:
     """Read a scenario from TOML. Raises InvalidScenario with all mistakes and their lines."""
-    with TomlReader(InvalidScenario, text, f"scenario {name}", shown_name=file_name, layout=Scenario) as reader:
+    with TomlReader(InvalidScenario, text, f"scenario {name}", shown_name=file_name, layout=_list_keys) as reader:
         return _read_table(reader, {"name": name} | reader.parse(), RULES_VERSION)
 
 
@@ -169,6 +169,12 @@ def convert_scenario(table: dict[str, Any], rules_version: int = RULES_VERSION) 
     """
     with TomlReader(InvalidScenario) as reader:
         return _read_table(reader, table, rules_version)
+
+
+def _list_keys() -> dict[str, list[str]]:
+    """Return the keys of each table. ``[consensus]`` has no type of its own, and takes those of every protocol."""
+    consensus = [key for entry in registry.PROTOCOLS.values() for key in entry.parameters.__struct_fields__]
+    return list_keys(Scenario) | {"consensus": ["protocol", *consensus]}
 
 
 def _read_table(reader: TomlReader, table: dict[str, Any], rules_version: int) -> Scenario:
@@ -206,7 +212,7 @@ def apply_settings(scenario: Scenario, settings: Iterable[str] | Mapping[str, An
     table = to_table(scenario)
     given = msgspec.to_builtins(settings, enc_hook=_to_plain) if isinstance(settings, Mapping) else {}
     settings = list(settings)
-    with TomlReader(InvalidScenario, "\n".join(settings), layout=Scenario) as reader:
+    with TomlReader(InvalidScenario, "\n".join(settings), layout=_list_keys) as reader:
         for setting in settings:
             with reader.within():
                 _apply_setting(table, setting, given)

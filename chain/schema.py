@@ -35,6 +35,9 @@ FAULTY: Final[Any] = object()
 UNPARSED: Final = time(0)
 """Replaces a value that can't be parsed. No type allows it, so its refusal says what belongs there."""
 
+Layout = Callable[[], dict[str, list[str]]]
+"""Returns the keys of a whole file by table, as ``list_keys`` does. Only files with a mistake need them."""
+
 # Not compiled here, since valid files don't need them.
 _PART = r"""(?:[\w-]++|"(?:[^"\\\n]|\\.)*+"|'[^'\n]*+')"""
 _LONG_KEY = rf"(?:^|[{{,])[ \t\[]*+{_PART}(?:[ \t]*+\.[ \t]*+{_PART}){{{MAX_PARTS}}}"
@@ -115,13 +118,17 @@ def _explain_comma(written: str, info: types.Type) -> str:
 # Types -----------------------------------------------------------------------------------------------------------
 
 
-def _find_home(name: str, layout: type) -> str:
-    """Return the only table of a layout that has a key, or an empty string."""
-    info = types.type_info(layout)
+def list_keys(kind: type) -> dict[str, list[str]]:
+    """Return the keys of each table of a struct. Those of its own plain values are under an empty name."""
+    info = types.type_info(kind)
     assert isinstance(info, types.StructType)
-    tables = [field for field in info.fields if isinstance(field.type, types.StructType)]
-    homes = [table.encode_name for table in tables if name in get_names(table.type)]
-    return homes[0] if len(homes) == 1 else ""
+    keys: dict[str, list[str]] = {"": []}
+    for field in info.fields:
+        if isinstance(field.type, types.StructType):
+            keys[field.encode_name] = get_names(field.type)
+        elif not isinstance(field.type, types.DictType | types.VarTupleType):
+            keys[""].append(field.encode_name)
+    return keys
 
 
 def _has_length(value: Any, info: types.StrType | types.BytesType | types.VarTupleType) -> bool:
@@ -228,7 +235,7 @@ class Incomplete:
 class Conversion:
     """Converts values, and gives each mistake to ``report``. ``spell`` says how the value at a key was written.
 
-    With ``layout``, the type of the whole file, a key in the wrong table is referred to the right one.
+    With ``layout``, a key in the wrong table is referred to the right one.
     """
 
     def __init__(
@@ -237,7 +244,7 @@ class Conversion:
         spell: Callable[[str, object], str | None],
         *,
         is_in_file: bool = False,
-        layout: type | None = None,
+        layout: Layout | None = None,
     ) -> None:
         self._is_in_file = is_in_file
         self._layout = layout
@@ -388,10 +395,12 @@ class Conversion:
     def _explain_unknown_key(self, name: object, names: list[str], table_key: str) -> str:
         is_misspelt = offer_nearest(str(name).lower(), names, 0.7)
         is_in_list = "[" in table_key  # its entries are about other things than the tables
-        if self._layout and not is_misspelt and not is_in_list and (home := _find_home(str(name), self._layout)):
+        tables = self._layout() if self._layout and not is_misspelt and not is_in_list else {}
+        if homes := [table for table, keys in tables.items() if name in keys]:
             if self._is_in_file:
-                return f"is in the wrong place. It belongs under [{home}]."
-            return f"is not a known key. Did you mean {home}.{name}?"
+                places = [f"under [{home}]" if home else "at the top, above the first table" for home in homes]
+                return f"is in the wrong place. It belongs {join_choices(places)}."
+            return f"is not a known key. Did you mean {join_choices([join_key(home, name) for home in homes])}?"
         return f"is not a known key. {offer_choices(name, names) if names else 'Remove it.'}"
 
     def _build(self, kind: type[msgspec.Struct], values: dict[str, Any]) -> Any:

@@ -32,6 +32,7 @@ from chain.schema import (
     AlreadyReported,
     Conversion,
     Culprit,
+    Layout,
     find_refused_key,
     read_toml,
     spell,
@@ -68,7 +69,7 @@ class TomlReader:
         *,
         name_key: Callable[[str], str] = str,
         shown_name: str = "",
-        layout: type | None = None,
+        layout: Layout | None = None,
     ) -> None:
         self._shown_name = shown_name or file_name
         self._name_key = name_key

@@ -131,7 +131,8 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             return " ".join(keys)
         if not self.choices:
             if not (re.fullmatch(r"-?[0-9]{1,18}", text.strip()) and self.min <= int(text) <= self.max):
-                raise InvalidInput(self.key, text, f"a whole number from {self.min} to {self.max}", is_key=True)
+                allowed = f"a whole number from {self.min} to {self.max}"
+                raise InvalidInput(self.key, text, allowed, is_key=True, sentence=self._explain_empty_range())
             return str(int(text))
         if text in self.choices:
             return text
@@ -139,6 +140,12 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             if name == text:
                 return key
         raise InvalidInput(self.key, text, is_key=True, choices=self.choices)
+
+    def _explain_empty_range(self) -> str:
+        """Say that no number lies in the range, or return an empty string if some do."""
+        if self.min <= self.max:
+            return ""
+        return f"No number fits this input, since its min ({self.min}) is above its max ({self.max}). Change one."
 
     def read(self, text: str) -> str:
         """Return what an entry stands for. Raises InvalidInput."""

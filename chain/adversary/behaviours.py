@@ -20,6 +20,15 @@ from chain.consensus.raft_rules import RaftRules
 from chain.consensus.tendermint_rules import TendermintRules
 
 NO_OLD_KEYS: Final = "old keys are of use where producers are elected and take turns"
+_NO_SECRET_BRANCH: Final = "a secret branch takes proof of work: elsewhere blocks have their turn, or uncles are paid"
+_NO_TRAITORS: Final = (
+    "Raft's members trust each other: it is made for crashes, and a traitor among them has it all its way"
+)
+_SHOWN_REFUSALS: Final = {
+    _NO_SECRET_BRANCH: "mining a secret branch is simulated only for the protocol proof-of-work",
+    _NO_TRAITORS: "Raft tolerates only crashes, so this kind of cheating is not simulated for it",
+}
+"""What people read in place of refusals that enter digests."""
 BEHAVIOURS: dict[str, type[Byzantine]] = {
     behaviour.name: behaviour
     for behaviour in (Boycotting, Censoring, Equivocating, Forging, Selfish, Silent, Withholding)
@@ -41,12 +50,17 @@ def get_refusal(rules: Rules[Any], behaviour: str) -> str:
     if behaviour == "collude" and not isinstance(rules, TendermintRules | RaftRules | GasperRules | DelegatedRules):
         return "collusion is simulated for Tendermint, Raft, proof of stake and delegated proof of stake"
     if issubclass(kind, SecretMiner) and not isinstance(rules, ProofOfWorkRules):
-        return "a secret branch takes proof of work: elsewhere blocks have their turn, or uncles are paid"
+        return _NO_SECRET_BRANCH
     if kind is Boycotting and not isinstance(rules, ProofOfWorkRules | DelegatedRules):
         return "ignoring the blocks of others is simulated for proof of work and delegated proof of stake"
     if isinstance(rules, RaftRules) and behaviour not in ("honest", "collude") and not issubclass(kind, Silent):
-        return "Raft's members trust each other: it is made for crashes, and a traitor among them has it all its way"
+        return _NO_TRAITORS
     return ""
+
+
+def describe_refusal(refusal: str) -> str:
+    """Return a result of ``get_refusal`` as people read it."""
+    return _SHOWN_REFUSALS.get(refusal, refusal)
 
 
 def turn(agent: Agent, behaviour: str, accounts: tuple[bytes, ...] = ()) -> Agent:

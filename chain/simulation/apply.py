@@ -8,7 +8,7 @@ from contextlib import suppress
 from functools import singledispatch
 from typing import Any, cast
 
-from chain.adversary.behaviours import WITH_LIST, get_refusal, turn
+from chain.adversary.behaviours import BEHAVIOURS, WITH_LIST, describe_refusal, get_refusal, turn
 from chain.adversary.byzantine import OtherView
 from chain.consensus.base import Effects, LocalView
 from chain.consensus.block_tree import BlockRecord
@@ -432,10 +432,12 @@ def _(command: c.TurnByzantine, world: World) -> None:
         raise NodeRefused("command/byzantine", "{} takes no part in the protocol", node)
     refusal = get_refusal(world.consensus.rules, command.behaviour)
     if refusal:
-        raise CommandRefused("command/byzantine", refusal)
+        raise CommandRefused("command/byzantine", refusal, sentence=describe_refusal(refusal))
     if command.accounts and (command.behaviour not in WITH_LIST or world.setup.rules_version < 5):
         reason = f"a list of accounts is for {' and '.join(WITH_LIST)}, from rules version 5 on"
         raise CommandRefused("command/byzantine", reason)
+    if command.behaviour not in (names := ("honest", *BEHAVIOURS)):  # a refusal is recorded, but no save can hold this
+        raise InvalidInput("behaviour", command.behaviour, choices=names)
     world.record_command(command)
     replace_agent(world, node, turn(agent, command.behaviour, command.accounts))
 

@@ -4,7 +4,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from chain.adversary.behaviours import get_refusal, turn
+from chain.adversary.behaviours import describe_refusal, get_refusal, turn
 from chain.adversary.double_spending import DoubleSpending, PersistentSpending
 from chain.adversary.selfish_mining import SecretMiner
 from chain.errors import CommandRefused, NodeRefused
@@ -33,7 +33,7 @@ def start_double_spend(world: World, command: DoubleSpend) -> None:
     agent = world.consensus.agents.get(node) if world.network.links.is_online_now(node) else None
     refusal = get_refusal(world.consensus.rules, "double-spend")
     if refusal:
-        raise CommandRefused("command/attack", refusal)
+        raise CommandRefused("command/attack", refusal, sentence=describe_refusal(refusal))
     if agent is None:
         raise NodeRefused("command/attack", "{} does not mine", node)
     home = NodeId(command.victim % world.node_count)

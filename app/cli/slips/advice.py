@@ -80,10 +80,16 @@ def give_example(given: Given) -> str:
 
 def refuse(given: Given, label: str, mistake: Mistake) -> str:
     """Return the message about a value: with the nearest values, or else with the reason and an example."""
-    if mistake.allowed in (SPANS, TYPED_SPANS) and given.typed.isdecimal():  # the reason has the nearest values
+    is_span = mistake.allowed in (SPANS, TYPED_SPANS)
+    if is_span and given.typed.isdecimal():  # the reason has the nearest values
         return mistake.describe(label)
     if correction := offer_correction(given):
+        lacks_unit = is_span and str(mistake.value).replace(".", "", 1).isdecimal()
+        if lacks_unit and len(given.typed.split()) > 2:  # among many words, the correction is easy to miss
+            return f"{mistake.describe(label)} {correction}"
         return f"{label or mistake.subject} can't be {quote_value(given.typed) or 'empty'}. {correction}"
+    if get_kind(given.context.command, given.parameter).is_own_name:
+        return mistake.describe(label)
     return f"{mistake.describe(label)} {give_example(given)}".rstrip()
 
 

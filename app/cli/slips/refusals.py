@@ -133,7 +133,9 @@ def _fit_to_option(given: Given, mistake: Mistake) -> Mistake:
         return mistake
     is_about_key = given.parameter.metavar in SETTINGS and not _is_same(given.typed, mistake.value)
     is_plain = given.parameter.name in SHORT_FOR or _is_same(given.typed, mistake.value) or mistake.key == given.option
-    return mistake if is_plain and not is_about_key else Mistake("", mistake.describe())
+    if is_plain and not is_about_key:
+        return mistake
+    return Mistake("", mistake.describe(), mistake.value, mistake.allowed)
 
 
 def _find_key(given: Given) -> str:
@@ -152,7 +154,7 @@ def _is_same(text: str, value: object) -> bool:
 def _has_word(text: str, value: object) -> bool:
     """Return whether a value is the text, or one or more words of it."""
     words = re.escape(value) if isinstance(value, str) else ""
-    is_part = words and re.search(rf"(?<![^\s,=]){words}(?![^\s,=])", text, re.IGNORECASE)
+    is_part = words and re.search(rf"(?<![^\s,=])-?{words}(?![^\s,=])", text, re.IGNORECASE)
     return bool(is_part) or _is_same(text, value)
 
 

@@ -3,6 +3,7 @@
 import re
 import shlex
 from collections.abc import Iterator
+from itertools import pairwise
 from typing import Final
 
 import click
@@ -119,12 +120,26 @@ def _explain_unknown_option(name: str, context: click.Context, line: TypedLine) 
         return f"{name} belongs before the command, as in: {owner.command_path} {_write_option(name, owner)} …"
     if any(name.lstrip("-").upper() in argument.split("|") for argument in _list_arguments(context)):
         return f"{fact}. Enter the value on its own. Example: {_write_example(context)}"
+    if required := _find_required_use(whole, near, line):
+        return f"{fact}. {offer([required])}"
     if near:
         example = _write_option(near[0], context)
         return f"{fact}. {offer(near)}" + (f" Example: {example}" if example != near[0] else "")
     if isinstance(context.command, click.Group):
         return f"{fact} here. Put a command's options after its name"
     return f"{fact}. The options are {', '.join(names)}"
+
+
+def _find_required_use(unknown: str, near: list[str], line: TypedLine) -> str:
+    """Return a missing, required option with the value of an unknown one, if that fits it and no ``near`` name does."""
+    words = [part for word in line.words for part in (word.split("=", 1) if word.startswith("--") else [word])]
+    value = next((word for before, word in pairwise(words) if before == unknown), "")
+    command = line.context.command
+    for option in _list_options(line.context):
+        is_missing = option.required and not {*option.opts} & {*words, *near}
+        if is_missing and (meant := get_kind(command, option).list_meant(value)):
+            return f"{name_parameter(option)} {shlex.quote(meant[0])}"
+    return ""
 
 
 def _find_owner(name: str, context: click.Context) -> click.Context | None:

@@ -30,6 +30,8 @@ class Kind(NamedTuple):
     """What to give if the value is missing, where the example doesn't make that clear."""
     accepts: Accepts | None = None
     """Whether a value is certainly right. Free text has none, and only free text may simply lack its quotes."""
+    is_own_name: bool = False
+    """Whether it names something that the user has made, so that the example can't replace a refused value."""
 
     def list_meant(self, text: str) -> list[str]:
         """Return the text if it is certainly right, or else the nearest values that are."""
@@ -112,9 +114,8 @@ def _list_examples() -> Iterable[str]:
 
 def _list_fault_words() -> Iterable[str]:
     from chain.network.placement import BRIDGE, HALVES, SLUGS
-    from chain.simulation.commands import FAULTS
 
-    return [*FAULTS, *SLUGS, *HALVES, BRIDGE, "for"]
+    return [*SLUGS, *HALVES, BRIDGE, "for"]
 
 
 # Corrections -----------------------------------------------------------------------------------------------------
@@ -141,20 +142,48 @@ def _several(correct: Correct, separator: str = ",") -> Correct:
 
 def _correct_fault(text: str) -> list[str]:
     """Put the time first, or add it, and correct the words and the spans."""
+    from app.run.faults.syntax import list_span_names
     from chain.simulation.commands import FAULTS
 
     timed = re.sub(r"^(\D.*) at (\d\S*)", r"\2 \1", text.strip())
     timed = timed if timed[:1].isdecimal() else f"1m {timed}"
     at, _, rest = timed.partition(" ")
-    words, separator, duration = rest.partition(" for ")
-    known = list(_list_fault_words())
+    name, _, rest = rest.partition(" ")
+    name = (correct_name(name.lower(), FAULTS) or [name])[0]
+    if name.lower() not in FAULTS:
+        return []
+    words, separator, duration = f" {rest}".partition(" for ")
+    span_names = list_span_names(FAULTS[name.lower()])
+    for span_name in span_names:
+        words = re.sub(rf"(\b{span_name}[ =]-?)(\d\S*)( [a-z]+\b)?", _correct_named_span, words)
+    known = [*_list_fault_words(), *span_names]
     correct_words = _several(lambda word: [] if re.search(r"\d", word) else correct_name(word.lower(), known), " ")
     at = [at, *correct_span(at)][-1]
     words = [words, *correct_words(words)][-1]
     duration = [duration, *correct_span(duration)][-1]
-    corrected = f"{at} {words}{separator}{duration}".strip()
-    is_fault = is_span(at) and words.partition(" ")[0] in FAULTS
-    return [corrected] if is_fault and corrected != text.strip() else []
+    fault = f"{name}{words}{separator}{duration}".strip()
+    corrected = f"{at} {fault}"
+    return [corrected] if corrected != text.strip() and is_span(at) and _is_fault(fault) else []
+
+
+def _correct_named_span(found: re.Match[str]) -> str:
+    """Correct the span in ``by 20 seconds`` or ``by 20``. The word after the number may also be a place."""
+    name, number, following = found.groups("")
+    if with_unit := correct_span(number + following):
+        return name + with_unit[0]
+    return name + (correct_span(number) or [number])[0] + following
+
+
+def _is_fault(text: str) -> bool:
+    """Return whether a text is a fault in a network that is large enough."""
+    from app.run.faults.syntax import parse_fault
+    from chain.network.parameters import MAX_NODES, NetworkParameters
+    from chain.network.placement import build_places, check_place
+
+    with suppress(InvalidInput):
+        check_place(build_places(NetworkParameters(nodes=MAX_NODES), 0), parse_fault(text).get_where() or "all")
+        return True
+    return False
 
 
 def _correct_pair(text: str) -> list[str]:
@@ -237,6 +266,7 @@ _LESSON: Final = Kind("forks", _correct_lesson, accepts=lambda text: text in _li
 _PROTOCOL: Final = Kind("raft", _one_of(list_protocols), accepts=lambda text: text in list_protocols() or isfile(text))
 _METRIC: Final = _name_from("fees", _list_metrics)
 _ACCOUNT: Final = Kind("Main")
+_WALLET: Final = Kind("Savings", is_own_name=True)
 _ADDRESS: Final = Kind("cr1qrwk93y3tz7xp226ly2hxpzmhk60jr0rznpx8v8")
 KINDS: Final = {
     # By the placeholder in the help
@@ -296,10 +326,10 @@ KINDS: Final = {
     "--code-size-limit": Kind("49152"),
     "--timestamp": Kind("1700000000"),
     "--name": Kind("Ana"),
-    "--wallet": Kind("Savings"),
-    "--choose": Kind("Savings"),
+    "--wallet": _WALLET,
+    "--choose": _WALLET,
     "--rename": Kind("Savings"),
-    "--delete": Kind("Savings"),
+    "--delete": _WALLET,
     "--label": Kind("Ana"),
     "--memo": Kind("Rent"),
     "--search": Kind("rent"),

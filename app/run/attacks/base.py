@@ -9,7 +9,7 @@ from app.run.faults.syntax import list_endings
 from app.run.protocols.mining import compute_network_hash_rate
 from app.run.protocols.presentation import get_hash_rate
 from app.run.session import Session
-from chain.adversary.behaviours import get_refusal
+from chain.adversary.behaviours import describe_refusal, get_refusal
 from chain.simulation import commands as c
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.fault_base import Fault, find_active
@@ -78,7 +78,7 @@ class Attack(NamedTuple):
             return "it runs automatically in its own scenario"
         if self.begins == "double-spend" and (world.node_count < 3 or not get_people(world)):
             return "there is no one to pay"
-        return get_refusal(world.consensus.rules, self.begins)
+        return describe_refusal(get_refusal(world.consensus.rules, self.begins))
 
     def start(
         self, run: Session | Simulation, simulation: Simulation, is_defended: bool = False, account: bytes = b""

@@ -6,7 +6,6 @@ whose form it has, and any field can be given as ``name=value``. The remaining w
 
 import re
 from collections.abc import Callable, Iterable, Iterator
-from itertools import zip_longest
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -21,7 +20,7 @@ from chain.simulation.fault_base import find_active, get_parameters
 from chain.simulation.faults import check_fault, get_name
 from chain.simulation.world import World
 from chain.units import DAY, HOUR, MILLISECOND, MINUTE, NEVER, SECOND, Span, TimeUs, parse_span
-from chain.wording import format_value, offer_choices
+from chain.wording import TYPED_SPANS, format_value, offer_choices
 
 _SPAN: Final = r"-?(?:\d+(?:\.\d+)?(?:us|ms|s|m|h|d))+"
 _NUMBER: Final = r"(\d{1,9})"
@@ -42,9 +41,7 @@ def parse_fault(text: str) -> c.AnyFault:
     kind = c.FAULTS[name]
     values: dict[str, Any] = {}
     location = []
-    for word, following in zip_longest(words, words[1:], fillvalue=""):
-        if word == "by" and "by" in _match_parameters(kind, following):  # as in "lag n02 by 12s"
-            continue
+    for word in _join_named_spans(kind, words):
         if matches := _match_parameters(kind, word):
             key = next((key for key in matches if key not in values), next(iter(matches)))
             values[key] = matches[key]
@@ -56,10 +53,37 @@ def parse_fault(text: str) -> c.AnyFault:
         values["duration"] = duration.strip()
     for key, value in values.items():
         if key not in kind.__struct_fields__:
-            raise InvalidInput("fault", text, f"{name} without '{value}'")
+            raise InvalidInput("fault", text, f"{name} without '{value}'", sentence=_explain_surplus(kind, key, value))
     fault = kind(**values)
     check_fault(fault)
     return fault
+
+
+def list_span_names(kind: type[c.Fault]) -> list[str]:
+    """Return the names of a fault's own spans of time, such as ``by``."""
+    return [parameter.name for parameter in get_parameters(kind) if isinstance(parameter.type, inspect.StrType)]
+
+
+def _join_named_spans(kind: type[c.Fault], words: list[str]) -> list[str]:
+    """Turn ``by 12s`` into ``by=12s``. A number without a unit counts, so that it is not taken for a node."""
+    joined: list[str] = []
+    for word in words:
+        name = joined[-1] if joined else ""
+        value = word.removeprefix(f"{name}=")
+        if name in list_span_names(kind) and (value != word or re.match(r"-?\d", word)):
+            joined[-1] = f"{name}={value}"
+        else:
+            joined.append(word)
+    return joined
+
+
+def _explain_surplus(kind: type[c.Fault], key: str, value: object) -> str:
+    """Say that a kind of fault has no duration, or no location."""
+    usual = kind()
+    if key == "duration":
+        return f"The fault '{get_name(usual)}' is permanent. Remove 'for {format_value(value)}'."
+    fact = f"The fault '{get_name(usual)}' takes a number and no place, so it can't use '{format_value(value)}'."
+    return f"{fact} Write it as in '{write_fault(usual)}'."
 
 
 def has_location(kind: type[c.Fault]) -> bool:
@@ -197,6 +221,9 @@ def add_faults(scenario: Scenario, texts: Iterable[str]) -> Scenario:
     events = []
     for text in texts:
         at, _, words = text.strip().partition(" ")
+        if at.lower() in c.FAULTS:  # the time is missing, but that need not be the only mistake
+            parse_fault(text)
+            raise InvalidInput("span", at, TYPED_SPANS, sentence="Begin with the time at which the fault happens.")
         events.append(EventParameters(Span(parse_span(at)), parse_fault(words)))
     scenario = msgspec.structs.replace(scenario, event=(*scenario.event, *events))
     check_scenario(scenario)

@@ -134,7 +134,11 @@ def test_every_option_with_a_bad_value_is_named_as_it_was_typed(
                 call = write_call(context, option, name)
                 result = chainroom(*call)
                 is_named = re.search(f"^chainroom: {name}[: ]", result.stderr, re.MULTILINE)
-                if not (result.exit_code and is_named and re.search("Example: |Try |Did you mean ", result.stderr)):
+                if not (
+                    result.exit_code
+                    and is_named
+                    and re.search("Example: |Try |Did you mean |must be Wallet, ", result.stderr)
+                ):
                     unhelpful.append(f"{shlex.join(call)}: {result.output[:200]}")
     assert not unhelpful, "\n".join(unhelpful)
 
