@@ -398,8 +398,8 @@ class Conversion:
         tables = self._layout() if self._layout and not is_misspelt and not is_in_list else {}
         if homes := [table for table, keys in tables.items() if name in keys]:
             if self._is_in_file:
-                places = [f"under [{home}]" if home else "at the top, above the first table" for home in homes]
-                return f"is in the wrong place. It belongs {join_choices(places)}."
+                locations = [f"under [{home}]" if home else "at the top, above the first table" for home in homes]
+                return f"is in the wrong place. It belongs {join_choices(locations)}."
             return f"is not a known key. Did you mean {join_choices([join_key(home, name) for home in homes])}?"
         return f"is not a known key. {offer_choices(name, names) if names else 'Remove it.'}"
 

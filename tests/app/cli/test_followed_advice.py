@@ -39,7 +39,7 @@ def test_offers_no_fault_that_is_refused_in_turn(shell: Any, typed: str) -> None
     assert (refused.exit_code, "Did you mean" in refused.stderr) == (1, False)
 
 
-def test_shows_the_form_of_a_fault_without_a_place(shell: Any) -> None:
+def test_shows_the_form_of_a_fault_without_a_location(shell: Any) -> None:
     [form] = re.findall("as in '(.+?)'", shell(f"{RUN} --fault '0s traffic lots'").stderr)
     assert shell(f"{RUN} --fault '0s {form}'").exit_code == 0
 
