@@ -52,6 +52,23 @@ class CallRequest(NamedTuple):
     """The later time at which to try it, as typed."""
 
 
+class Answer(Static):
+    """The outcome of a call. It scrolls into view, since the fields can push it off a small screen."""
+
+    shows_end = False
+    """Whether its end matters more than its beginning, if it is taller than the panel."""
+
+    def on_resize(self) -> None:
+        """Scroll again, since a new text may get its height only after the first attempt."""
+        self.reveal()
+
+    def reveal(self) -> None:
+        """Scroll to the text, if there is one."""
+        if str(self.content):
+            scroll = self.query_ancestor(VerticalScroll).scroll_end if self.shows_end else self.scroll_visible
+            self.call_after_refresh(scroll, animate=False)
+
+
 class ContractForm(Vertical):
     """The functions of a contract: fill one in, try it, then send it."""
 
@@ -115,7 +132,7 @@ class ContractForm(Vertical):
                 yield KeyButton("Try", id="form-try")
                 yield KeyButton("Sign and send …", id="form-send", variant="primary")
                 yield KeyButton("Step through", id="form-debug")
-            yield Static(id="form-answer", markup=False)
+            yield Answer(id="form-answer", markup=False)
 
     def show(self, functions: tuple[Function, ...], subject: object = None) -> None:
         """Show a contract's functions. The input is kept if they are the same as before; the answer is not."""
@@ -237,20 +254,21 @@ class ContractForm(Vertical):
         return list(self.query("#form-args Input").results(Input))
 
     def answer(self, text: str, tone: Tone = "text", warnings: Sequence[str] = ()) -> None:
-        box = self.query_one("#form-answer", Static)
+        box = self.query_one(Answer)
         lines = [Content.styled(f"▲ {clean(warning, 400)}", "$warning") for warning in warnings]
         lines += [Content(clean(line, 400)) for line in text.splitlines()]
         box.update(Content("\n").join(lines))
         box.set_class(tone == "good", "-good")
         box.set_class(tone == "bad", "-bad")
         self.query_one("#form-debug").display = False
-        if text:  # the fields can push it off a small screen
-            box.call_after_refresh(box.scroll_visible, animate=False)
+        box.shows_end = False
+        box.reveal()
 
     def scroll_to_advice(self) -> None:
         """Show the end of an answer that is taller than the panel."""
-        box = self.query_one("#form-answer")
-        box.call_after_refresh(self.query_one(VerticalScroll).scroll_end, animate=False)
+        box = self.query_one(Answer)
+        box.shows_end = True
+        box.reveal()
 
     def show_hindrance(self) -> None:
         """Say above the fields why filling them in would be in vain."""
