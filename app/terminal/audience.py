@@ -158,10 +158,10 @@ class Audience(ChainroomApp):
         session.simulation.run_until(line["end_us"], line["steps"] - session.simulation.world.kernel.steps)
         view = line["view"]
         session.is_playing = view["is_playing"]
+        session.due_us = session.now_us  # it waits there, whoever lets it play
         if view["cursor_us"] is None:
             session.go_live()
         else:
-            session.due_us = session.now_us  # a cursor that plays up to the end waits there
             session.seek(view["cursor_us"])
         if self.is_for_audience and view.get("slide") in range(len(session.bookmarks)):
             step = play_to_slide if view["is_playing"] else go_to_slide

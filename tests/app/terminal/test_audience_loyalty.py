@@ -11,6 +11,7 @@ from app.cli.play import watch as watch_command
 from app.run.saves.journal import Journal
 from app.run.saves.spectators import Interval
 from app.run.saves.starting import Source, build_session
+from chain.units import SECOND
 from tests.helpers.projector import watch
 from tests.helpers.quiet_pilot import wait_until
 from tests.helpers.wallet_player import play
@@ -66,3 +67,13 @@ def test_before_any_program_it_says_what_to_do(monkeypatch):
         monkeypatch.setattr(stream, "isatty", lambda: True)
     with Context(watch_command), pytest.raises(MissingFile, match="in another terminal first"):
         watch_command.callback()
+
+
+async def test_it_does_not_play_past_a_paused_presenter(tmp_path):
+    async with play(tmp_path, (80, 24), ("network",)) as presenter, watch(presenter) as projector:
+        presenter.session.is_playing = False
+        await presenter.advance(3)
+        await projector.until(lambda: projector.session.now_us == presenter.session.now_us)
+        await projector.until(lambda: projector.app._standstill is None)
+        projector.session.play_for(5 * SECOND)
+        assert projector.session.now_us == presenter.session.now_us
