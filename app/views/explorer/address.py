@@ -20,7 +20,7 @@ from app.run.payments.action_words import describe_action
 from app.run.payments.income import Income, list_income
 from app.run.payments.income_words import INCOME_MARKS, describe_income, explain_income, name_income
 from app.run.payments.payment import Payment, format_change, format_signed, read_payment
-from app.run.payments.token_payments import find_signed_payment
+from app.run.payments.token_payments import find_signed_payment, iter_token_transactions
 from app.run.payments.tokens import get_token
 from app.run.payments.transaction_view import TransactionViews
 from app.run.payments.transaction_words import AT_RISK, get_mark
@@ -58,7 +58,8 @@ def build_address_page(simulation: Simulation, holders: Holders, address: Addres
     payments = index.get_history(address, at_us, views.head)
     history = _History(payments, list_income(views, address))
     blocks = index.get_proposed(address, at_us)
-    is_used = bool(history) or index.is_used(address, at_us)
+    has_token_payments = any(iter_token_transactions(views, address, most=1))
+    is_used = bool(history) or index.is_used(address, at_us) or has_token_payments
     contract = get_deployed(world, address, at_us, get_library(), holders)
     known = contract if contract and contract.artifact else holder
     name = holders.name_contract(address) or (known.name if known else holders.shorten(address))
@@ -67,7 +68,7 @@ def build_address_page(simulation: Simulation, holders: Holders, address: Addres
         kind = holder.kind
     elif contract:
         kind = "contract"
-    meaning = KIND_WORDS[kind] if kind else "Neither your address book nor the simulation has a name for this account."
+    meaning = KIND_WORDS[kind] if kind else "No name is known here for this account."
     tables: list[Table[Any]] = list(build_contract_tables(world, holders, contract, at_us)) if contract else []
     tables.append(_build_history(views, holders, address, history))
     if blocks:
@@ -260,7 +261,7 @@ def _build_history(views: TransactionViews, holders: Holders, address: Address, 
         )
 
     title = f"History {len(history)}"
-    empty = "No payments yet. Send coins to this address, or use the faucet"
+    empty = "No payments in coins yet. Send some to this address, or use the faucet"
     return Table(
         title=title,
         columns=_HISTORY_COLUMNS,

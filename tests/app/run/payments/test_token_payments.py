@@ -19,6 +19,7 @@ from app.run.payments.transaction_words import DECLINED, YOU, describe_deed, des
 from app.timeline.follow.captions import Captioner
 from app.timeline.follow.journey import build_journey
 from app.views.contracts.compiler import compile_vyper
+from app.views.explorer.address import build_address_page
 from app.views.explorer.status import Status
 from app.views.wallet.balances import compute_account
 from app.views.wallet.holdings import list_holdings
@@ -233,3 +234,13 @@ def test_each_signed_payment_has_one_row_and_the_export_adds_up(protocol, seed):
     for at_us in (world.now_us, *(luck.randrange(world.now_us) for _ in range(4))):
         check(at_us)
     assert {"pending", "replaced", "failed"} <= states
+
+
+def test_an_address_that_has_received_only_tokens_is_not_called_unused():
+    payer = Payer()
+    token = deploy(payer, build_create(load_artifact("token"), ("Pizza", "PZZ", 2, 1000)))
+    before_us = payer.world.now_us - 1
+    payer.include(pay(payer, token, 5))
+    for at_us, is_unused in ((before_us, True), (payer.world.now_us, False)):
+        page = build_address_page(payer.simulation, Holders(payer.world), PAYEE, at_us)
+        assert ("never used" in page.state) == is_unused
