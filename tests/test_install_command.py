@@ -211,7 +211,9 @@ def test_pips_question_for_a_password_reaches_the_user(project: SmallProject) ->
         terminal.sendline("maya")
         terminal.expect("Password: ")
         terminal.sendline("secret")
-        terminal.expect("first")
+        if terminal.expect(["first", "Save credentials"]):  # some versions of pip ask this too
+            terminal.sendline("n")
+            terminal.expect("first")
         terminal.close()
         server.shutdown()
 

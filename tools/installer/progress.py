@@ -106,9 +106,10 @@ class _StatusLine:
 
     def _ask(self, output: str) -> None:
         if self._asked_at != len(output):
+            question = output[self._asked_at :].rpartition("\n")[2]  # the answer to an earlier one is not in the output
             self._asked_at = len(output)
             self._draw("", end="\r")
-            print(output.rpartition("\n")[2], end="", file=sys.stderr, flush=True)
+            print(question, end="", file=sys.stderr, flush=True)
 
     def _measure_s(self) -> float:
         return time.monotonic() - self._started_s
