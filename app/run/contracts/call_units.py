@@ -28,7 +28,7 @@ EXAMPLES: Final[dict[Measure, str]] = {
     "tokens": "5 ABC, with its symbol",
     "seconds": "10 minutes or 2 days",
     "timestamp": "now + 1 day",
-    "number": "1, without a unit",
+    "number": "a number, without a unit",
 }
 """What to type for each measure."""
 _LONGEST_SPAN_S: Final = 10**6 * TIME_UNITS["day"]

@@ -434,7 +434,8 @@ class SendForm(Vertical):
             if not near:
                 self._read_contract(text)  # its error has the whole name
             near = near or [names[match] for match in get_close_matches(text.casefold(), names)]
-            hint = f"Did you mean {', '.join(near)}?" if near else f"Press {key} for a list."
+            advice = "See the Contracts screen." if is_whole_name(text) else f"Press {key} for a list."
+            hint = f"Did you mean {', '.join(near)}?" if near else advice
             raise ChainroomError(f"There is no recipient '{clean(text, 20)}'. {hint}")
         address = decode_address(text)
         return address, self.get_name(address)
