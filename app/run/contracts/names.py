@@ -16,8 +16,6 @@ from itertools import count
 from typing import Final, NamedTuple
 from weakref import ref
 
-from rich.cells import cell_len
-
 from app.base.text import clean, truncate
 from app.run.address_holders import ZERO_NAME, Holders, fold_name, write_address
 from app.run.blocks.heads import get_canonical
@@ -71,8 +69,9 @@ class ContractName(NamedTuple):
 
     def fit(self, cells: int) -> str:
         """Return the name for a narrow place. The tag goes last, because it tells a contract from its imitation."""
-        if cell_len(str(self)) <= cells or cell_len(self.title + self.tag) < cells:
-            return truncate(str(self), cells)
+        truncated = truncate(str(self), cells)
+        if truncated.startswith(self.title + self.tag):
+            return truncated
         return truncate(self.title, max(1, cells - len(self.tag))) + self.tag
 
 

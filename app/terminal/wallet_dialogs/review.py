@@ -55,13 +55,13 @@ class ReviewLines(CanvasWidget):
 
     def get_content_height(self, container: Size, viewport: Size, width: int) -> int:
         """Return the number of lines at this width."""
-        return len(self._wrap(width))
+        return len(self._get_lines(width))
 
     def draw(self, canvas: Canvas) -> None:
         """Draw the wrapped lines."""
-        draw_lines(canvas, self._wrap(canvas.width))
+        draw_lines(canvas, self._get_lines(canvas.width))
 
-    def _wrap(self, width: int) -> list[Line]:
+    def _get_lines(self, width: int) -> list[Line]:
         if width not in self._lines_by_width:
             self._lines_by_width[width] = [*_wrap_preview(self._preview, width), *_wrap_rows(self._rows, width)]
         return self._lines_by_width[width]

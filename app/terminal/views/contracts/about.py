@@ -20,13 +20,13 @@ class AboutPanel(FieldList):
         """Show properties, followed by texts under their labels. A line break in a text begins a paragraph."""
         self._properties = properties
         self._texts = tuple(NamedValue(label, label, text, whole=text) for label, text in texts.items() if text)
-        self._wrap()
+        self._wrap_texts()
 
     def on_resize(self) -> None:
         """Wrap again."""
-        self._wrap()
+        self._wrap_texts()
 
-    def _wrap(self) -> None:
+    def _wrap_texts(self) -> None:
         cells = measure_value_cells((*self._properties, *self._texts), self.size.width)
         fields = list(self._properties)
         for text in self._texts:
