@@ -7,7 +7,7 @@ from pathlib import Path
 from app.base.formatting import format_count
 from app.base.models import Cell, Column
 from app.terminal.widgets.virtual_table import HEADER_ROWS, VirtualTable
-from tests.helpers.screen_tour import SUPPLY, USERS_TEXTS, ScreenTour, use_run_with_numbers
+from tests.helpers.screen_tour import SUPPLY, TOKEN, USERS_TEXTS, ScreenTour, use_run_with_numbers
 from tests.helpers.terminal_flaws import CUT_NUMBER
 from tests.helpers.wallet_player import Player, play_with_coins
 
@@ -49,7 +49,7 @@ def is_users(text: str) -> bool:
 
 
 def is_right(text: str, shown: str, width: int) -> bool:
-    if is_users(text):
+    if is_users(text) and f"{TOKEN} (token) · " not in shown:  # after the name come the program's words
         return shown.endswith("…") and text.startswith(shown[:-1]) and len(shown) >= width - 3
     if text in EXACT:
         return shown.startswith("≈") or shown == "…"
