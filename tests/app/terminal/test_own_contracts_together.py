@@ -18,6 +18,8 @@ ESCAPE = "\x1b[27u"
 """Unlike the single byte, it doesn't merge with the next key."""
 SETTINGS = ("consensus.protocol=proof-of-authority", "consensus.interval=2s", "network.nodes=1", "traffic.rate_per_s=0")
 STEP = re.compile(r"[Oo]n (.+?), call (\w+)\((.+?)\)\. This lets")
+WITHOUT_REVIEW = r"(?s)\A(?!.*Review and sign).*In this run"
+"""A short review leaves the list in view."""
 LIST_ROWS = slice(4, 9)
 PANEL_ROWS = slice(11, 21)
 FORM_COLUMN = 22
@@ -75,7 +77,7 @@ class Student(CarefulUser):
         self.fill(*values, expected="It would succeed")
         before = count_calls(self.terminal.read())
         review = self.type(ENTER if values else "\t" + ENTER, r"(?s)Review and sign.*\[↵\] Sign and send")
-        self.confirm(lambda: self.terminal.press(ENTER), "In this run")
+        self.confirm(lambda: self.terminal.press(ENTER), WITHOUT_REVIEW)
         self.terminal.wait_until(lambda now: count_calls(now) > before, "no block took it")
         self.leave()
         return review
