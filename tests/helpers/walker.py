@@ -230,7 +230,7 @@ class Walker:
         await self.press("s")
         form = self.app.get_view("wallet").form
         if form.to_field.has_focus:
-            form.fill(self.luck.choice(form.recipients[:4]).name, str(self.luck.randint(1, 9)))
+            form.fill(self.luck.choice(form.recipients.listed[:4]).name, str(self.luck.randint(1, 9)))
             await self.press("tab", "tab", "enter")
             await self.answer("", "enter")
             if self.luck.random() < 0.7:

@@ -1,29 +1,23 @@
 """Small dialogs of the wallet. Each returns a value through ``dismiss``, or None if the user goes back."""
 
-from collections import defaultdict
-from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
-from textual.await_complete import AwaitComplete
 from textual.widgets import Static
 from textual.widgets.button import ButtonVariant
 
 from app.base.background import run_beside
 from app.base.commands import name_key
 from app.base.formatting import format_coins
-from app.base.models import Choice
-from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.run import reasons
-from app.run.address_holders import Holders, fold_name, write_address
+from app.run.address_holders import write_address
 from app.run.advice import get_advice
 from app.run.faults.healing import can_heal, heal
 from app.run.payments.outlook import Outlook
 from app.run.payments.signing_warnings import Preview
 from app.run.payments.transaction_words import describe_reason
-from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -31,11 +25,10 @@ from app.terminal.wallet_dialogs.review import ReviewLines, Row, build_review
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY
 from app.views.wallet.address_book import AddressBook, Contact, NameTaken, find_free_label
 from app.views.wallet.payments import Draft
-from app.views.wallet.wallet import Wallets, build_holder_elsewhere, get_kind
+from app.views.wallet.wallet import Wallets
 from chain.errors import ChainroomError
 from chain.ledger.parameters import LedgerParameters
-from chain.units import Address
-from chain.wallet.address import decode_address, is_address
+from chain.wallet.address import decode_address
 
 RENEW_EVERY_S: Final = 0.25
 QUICK_GAS: Final = 2_000_000
@@ -141,87 +134,6 @@ class ContactDialog(Dialog):
             act=lambda _: self._save(free, address),
             others=[FormButton("Replace it", lambda _: self._save(other.label, address, other))],
         )
-
-
-class Recipient(NamedTuple):
-    """A known recipient."""
-
-    name: str
-    kind: str
-    address: Address
-    wallet: str = ""
-    """The name of the wallet that has this account, if that is not the open one."""
-
-
-def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount) -> tuple[Recipient, ...]:
-    """Return recipients that can be paid by name, participants first."""
-    wallets = app.wallets
-    mine = [Recipient(contact.label, "address book", contact.address) for contact in wallets.contacts]
-    mine += [Recipient(other.label, get_kind(other), other.address) for other in wallets.accounts if other != account]
-    known = {account.address, *(recipient.address for recipient in mine)}
-    people = [
-        Recipient(holders.name_payee(holder), holder.kind, address)
-        for address, holder in holders.search("", 200)
-        if holder.kind in ("participant", "person") and address not in known
-    ]
-    found = dict[str, Recipient]()
-    taken = set[str]()
-    taken_by_others = set[str]()
-    for recipient in sorted((*mine, *people), key=lambda other: other.address not in holders.participants):
-        name = recipient.name
-        is_own = recipient.address in known  # only the user's own labels may differ just in their capitals
-        if name in found or name.casefold() in (taken_by_others if is_own else taken):
-            name = f"{name} ({holders.shorten(recipient.address)})"
-        found[name] = recipient._replace(name=name)
-        taken.add(name.casefold())
-        if not is_own:
-            taken_by_others.add(name.casefold())
-    listed = tuple(found.values())
-    return (*listed, *_list_elsewhere(wallets, holders, listed))
-
-
-def _list_elsewhere(wallets: Wallets, holders: Holders, listed: Sequence[Recipient]) -> list[Recipient]:
-    """Return the accounts of the other wallets, under names that can't mean anybody else."""
-    reserved = [fold_name(name) for name in (*(other.name for other in listed), *holders.labels.values())]
-    offered = {(other.name, other.address) for other in listed}
-    accounts = wallets.list_accounts_elsewhere()
-    addresses = defaultdict[str, set[Address]](set)
-    for account, _ in accounts:
-        addresses[fold_name(account.label)].add(account.address)
-    found = dict[str, Recipient]()
-    for account, wallet_name in accounts:
-        if (account.label, account.address) in offered:
-            continue
-        offered.add((account.label, account.address))
-        holder = build_holder_elsewhere(account, wallet_name)
-        label = fold_name(account.label)
-        is_taken = any(name.startswith(label) for name in reserved)  # the form completes the beginning of a name
-        is_ambiguous = is_taken or len(addresses[label]) > 1 or is_address(account.label)
-        name = holder.name if is_ambiguous else account.label
-        if fold_name(name) in (*reserved, *found):
-            name = f"{name} ({holders.shorten(account.address)})"
-        found[fold_name(name)] = Recipient(name, holder.kind, account.address, wallet_name)
-    return list(found.values())
-
-
-class RecipientDialog(ChoiceDialog):
-    """Selects a contact, an account of the user, or a simulated user; returns a Recipient."""
-
-    def __init__(self, recipients: Sequence[Recipient], ledger: LedgerParameters) -> None:
-        lines = [
-            Choice(
-                str(index),
-                recipient.name,
-                f"{recipient.kind:<16}{write_address(recipient.address, ledger)[:14]}…  {recipient.wallet}".rstrip(),
-            )
-            for index, recipient in enumerate(recipients)
-        ]
-        super().__init__("Select a recipient", lines, hint="type part of a name")
-        self._recipients = recipients
-
-    def dismiss(self, result: object = None) -> AwaitComplete:
-        """Return the selected Recipient."""
-        return super().dismiss(self._recipients[int(result)] if isinstance(result, str) else None)
 
 
 class ReviewDialog(Dialog):

@@ -27,8 +27,6 @@ from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import find_page
 from app.terminal.wallet_dialogs.dialogs import (
     QUICK_GAS,
-    Recipient,
-    RecipientDialog,
     ReviewDialog,
     UnlockDialog,
     describe_deduction,
@@ -38,6 +36,7 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import need_account, restore_wallet, unlock
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.proposal import ProposalDialog
+from app.terminal.wallet_dialogs.recipients import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
 from app.terminal.widgets.workers import start_worker
 from app.views.wallet.batch_payments import check_fits_block, parse_payments
@@ -191,7 +190,7 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         raise ChainroomError(hindrance)
 
     def read(text: str) -> tuple[PaymentRequest, Sequence[str]]:
-        reading = parse_payments(text, lambda name: form.read_recipient(name, "f3")[0], app.ledger)
+        reading = parse_payments(text, lambda name: form.recipients.read(name, "f3")[0], app.ledger)
         if reading.problems or not reading.payments:
             if reading.bad_line:
                 dialog.area.move_cursor((reading.bad_line - 1, 0))
@@ -204,7 +203,7 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         return PaymentRequest(action, f"{len(reading.payments)} recipients", choice), reading.warnings
 
     def pick(_: Values) -> None:
-        app.push_screen(RecipientDialog(form.recipients, app.ledger), take)
+        app.push_screen(RecipientDialog(form.recipients.listed, app.ledger), take)
 
     def take(chosen: Recipient | None) -> None:
         """Replace the recipient in the cursor's line."""
@@ -212,7 +211,7 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         row = dialog.area.cursor_location[0]
         if chosen is not None:
             end = len(re.split("[,;\t]", area.document.get_line(row))[0])
-            area.replace(form.write_recipient(chosen), (row, 0), (row, end))
+            area.replace(form.recipients.write(chosen), (row, 0), (row, end))
 
     lead = "Enter one payment per line: recipient, amount, memo. Either everyone is paid or no one is."
     while True:  # back in the review leads to the list

@@ -1,14 +1,13 @@
 """The send form, with a preview of the balance and errors shown while typing.
 
-It produces a ``PaymentRequest``; the wallet view builds the draft, asks for the password and submits it. ``to`` accepts
-an address, a payment link, or the name of a contact, an account or a simulated user, or else the whole name of a
-deployed contract. ``amount`` is in coins, unless it ends with the unit of one of the account's tokens.
+It produces a ``PaymentRequest``; the wallet view builds the draft, asks for the password and submits it. ``amount`` is
+in coins, unless it ends with the unit of one of the account's tokens.
 """
 
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from difflib import get_close_matches
+from functools import cached_property
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -24,18 +23,17 @@ from app.base.formatting import OtherUnit, format_amount, format_coins, read_amo
 from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, wrap
-from app.run.address_holders import fold_name, write_address, write_short_address
+from app.run.address_holders import write_address, write_short_address
 from app.run.advice import explain_mistake
-from app.run.contracts.names import is_whole_name
 from app.run.faults.healing import can_heal
 from app.run.payments.fee_estimates import FeeChoice
 from app.run.payments.outlook import Outlook
 from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TAB_BINDINGS
-from app.terminal.wallet_dialogs.dialogs import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.recipients import Recipient, RecipientDialog, Recipients
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, FeePicker, Line, Lines
 from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.keys import bind
@@ -46,7 +44,7 @@ from app.views.wallet.payment_history import format_fee
 from chain.errors import ChainroomError
 from chain.ledger.actions import Action, Batch, Transfer, check_memo
 from chain.units import COIN_SYMBOL, Address
-from chain.wallet.address import decode_address, is_address
+from chain.wallet.address import decode_address
 from chain.wallet.payment_link import is_link, parse_link
 
 COINS_HINT: Final = "coins, or max"
@@ -138,25 +136,26 @@ class SendForm(Vertical):
     to_field = getters.query_one("#send-to", Input)
     amount_field = getters.query_one("#send-amount", Input)
     memo_field = getters.query_one("#send-memo", Input)
-    recipients: tuple[Recipient, ...] = ()
     _entered_contract: Recipient | None = None
     """The contract that the recipient's field meant when it was last read, under the name that was typed."""
     balance: Balance | None = None
     holdings: tuple[Holding, ...] = ()
     _coin_fees: tuple[FeeChoice, ...] = ()
-    _account: WalletAccount | None = None
     outlook = Outlook()
-    sender = ""
     sender_address: Address | None = None
     several = ""
     """A list of payments that has not been sent yet."""
     hindrance = ""
     """Why the account cannot send anything at the moment; empty if it can."""
 
+    @cached_property
+    def recipients(self) -> Recipients:
+        return Recipients(self.app)
+
     def compose(self) -> ComposeResult:
         with Horizontal():
             yield Label("to")
-            suggester = NameSuggester(self._find_completion)
+            suggester = NameSuggester(self.recipients.find_completion)
             yield RecipientInput(placeholder="name, address or link", suggester=suggester, id="send-to", compact=True)
             yield KeyButton("▾", id="send-pick", tooltip="Select a known recipient (down)")
             yield Lines(id="send-name")
@@ -194,20 +193,14 @@ class SendForm(Vertical):
 
     def offer(self, recipients: tuple[Recipient, ...]) -> None:
         """Set the recipients that can be entered by name. The one entered stays, even if the name is taken."""
-        before = self.find(self.to_field.value)
-        self.recipients = recipients
-        now = self.find(self.to_field.value)
+        before = self.recipients.find(self.to_field.value)
+        self.recipients.listed = recipients
+        now = self.recipients.find(self.to_field.value)
         if before is None:
             return
         is_renamed = now is None and bool(before.wallet)
         if is_renamed or (now is not None and now.address != before.address):
-            self.to_field.value = self.write_recipient(before)
-
-    def write_recipient(self, recipient: Recipient) -> str:
-        """Return a text that selects a recipient, even if the names have changed since it was listed."""
-        if recipient in self.recipients:
-            return recipient.name
-        return self.get_name(recipient.address) or write_address(recipient.address, self.app.ledger)
+            self.to_field.value = self.recipients.write(before)
 
     @property
     def outage_rows(self) -> int:
@@ -239,11 +232,10 @@ class SendForm(Vertical):
         hindrance: str,
     ) -> None:
         """Update the form for an account's current state."""
-        self.sender = clean(sender.label, 16)
         self.sender_address = sender.address
         self.balance = balance
         self.hindrance = hindrance
-        self._account = sender
+        self.recipients.sender = sender
         self._coin_fees = choices
         if holdings != self.holdings:
             self.holdings = holdings
@@ -276,26 +268,15 @@ class SendForm(Vertical):
         """Let the contract that was entered stay the recipient, even if its name no longer means it."""
         text = self.to_field.value.strip()
         before = self._entered_contract
-        now = self.find(text) or self._find_contract(text)
+        now = self.recipients.find(text) or self.recipients.find_contract(text)
         if before is not None and before.name == text and (now is None or now.address != before.address):
             name = get_holders(self.app, self.app.world).name_contract(before.address)
             self.to_field.value = text = name or write_address(before.address, self.app.ledger)
-        self._entered_contract = None if self.find(text) else self._find_contract(text)
-
-    def _find_contract(self, text: str) -> Recipient | None:
-        """Return the deployed contract with this whole name."""
-        with suppress(ChainroomError):
-            if is_whole_name(text) and (address := self._read_contract(text)):
-                return Recipient(text, "contract", address)
-        return None
-
-    def _read_contract(self, text: str) -> Address | None:
-        """Raises ChainroomError if the text is only a part of a contract's name."""
-        return get_holders(self.app, self.app.world).contracts.find(text, is_whole=True)
+        self._entered_contract = None if self.recipients.find(text) else self.recipients.find_contract(text)
 
     def _describe_recipient(self) -> Line:
         text = self.to_field.value.strip()
-        known = self.find(text) or self._entered_contract
+        known = self.recipients.find(text) or self._entered_contract
         if known is not None:
             short = write_short_address(known.address, self.app.ledger)
             kind = f"  {known.kind}"
@@ -307,7 +288,7 @@ class SendForm(Vertical):
             return [("", "muted")]
         if address == self.sender_address:
             return [("this account itself", "warning")]
-        name = self.get_name(address)
+        name = self.recipients.get_name(address)
         return [("✓ ", "good"), (clean(name, 30), "text")] if name else [("an unknown address", "muted")]
 
     def _describe_after(self, request: PaymentRequest | None, choice: FeeChoice) -> Line:
@@ -322,9 +303,9 @@ class SendForm(Vertical):
         fee = format_fee(choice.fee, ledger)
         if holding := request.holding:
             left = holding.spendable - paid
-            assert self._account is not None
+            assert self.sender_address is not None
             assert isinstance(request.payment, Transfer)
-            arriving = paid and self.app.payments.count_arriving(self._account.address, holding.token, request.payment)
+            arriving = paid and self.app.payments.count_arriving(self.sender_address, holding.token, request.payment)
             kept, given = (holding.token.write(amount) for amount in (left, arriving))
             fee = f"{fee} {COIN_SYMBOL}"
         else:
@@ -333,7 +314,7 @@ class SendForm(Vertical):
         them = clean(request.name, 16) or "them"
         gain: Line = [(f"   {them} ", "muted"), (f"+{given}", "good")]
         return [
-            (f"{self.sender} ", "muted"),
+            (f"{self.recipients.sender_name} ", "muted"),
             (kept, "strong" if left >= 0 else "bad"),
             *(gain if paid else ()),
             (f"   fee {fee}", "muted"),
@@ -341,21 +322,13 @@ class SendForm(Vertical):
 
     # What is typed ---------------------------------------------------------------------------------------------------
 
-    def find(self, text: str) -> Recipient | None:
-        """Return the recipient with exactly this name, or else the only one whose name differs just in case."""
-        name = text.strip()
-        matches = [recipient for recipient in self.recipients if recipient.name.casefold() == name.casefold()]
-        if len(matches) > 1 or (self._account is not None and name == self._account.label):
-            matches = [recipient for recipient in matches if recipient.name == name]
-        return matches[0] if matches else None
-
     def read(self) -> tuple[PaymentRequest | None, str]:
         """Return the entered payment or None, and what is wrong. An empty form is not an error."""
         to = self.to_field.value.strip()
         if not self._coin_fees or not to:
             return None, ""
         try:
-            recipient, name = self.read_recipient(to)
+            recipient, name = self.recipients.read(to)
             check_memo(self.memo)
             self.app.wallets.check_public(self.memo)
             if not self.amount_field.value.strip():
@@ -372,7 +345,7 @@ class SendForm(Vertical):
 
     def _read_tokens(self, recipient: Address, name: str, number: str, holding: Holding) -> PaymentRequest:
         """Return a payment of tokens. Raises ChainroomError if it would fail, since that would still cost its fee."""
-        assert self._account is not None
+        assert self.recipients.sender is not None
         assert self.balance is not None
         if not holding.spendable:
             raise ChainroomError(f"All your {holding.token.unit} are in pending transfers.")
@@ -385,7 +358,7 @@ class SendForm(Vertical):
             raise ChainroomError("Token transfers can't have a memo. Leave this field empty.")
         transfer = Transfer(recipient, amount)
         choice = self.app.payments.price_token_transfer(
-            self._account, holding, transfer, self._coin_fees[self.fees.cursor]
+            self.recipients.sender, holding, transfer, self._coin_fees[self.fees.cursor]
         )
         if choice.max_fee > self.balance.spendable + self.balance.incoming:
             needed = f"{format_fee(choice.max_fee, self.app.ledger)} {COIN_SYMBOL}"
@@ -410,54 +383,6 @@ class SendForm(Vertical):
         if what and self.balance.spendable + self.balance.incoming >= cost:
             what = "✖ Your coins won't arrive until the next block."
         return PaymentRequest(Transfer(recipient, amount, self.memo), name, choice, is_max), what
-
-    def read_recipient(self, text: str, key: str = "↓") -> tuple[Address, str]:
-        """Resolve a name or an address to both. Raises ChainroomError, with the key that lists the names."""
-        known = self.find(text)
-        if known is not None:
-            return known.address, known.name
-        if is_link(text):  # typed: enter or tab fills in the rest
-            recipient = parse_link(text, self.app.ledger.decimals).recipient
-            return recipient, self.get_name(recipient)
-        if self._is_sender(text):
-            raise ChainroomError(f"{self.sender} is the sender. {self._advise_on_sender(text, key)}")
-        if is_whole_name(text) and (contract := self._read_contract(text)):
-            return contract, text
-        if not is_address(text):
-            names = {recipient.name.casefold(): recipient.name for recipient in self.recipients}
-            near = [other.name for other in self.recipients if fold_name(other.name).startswith(fold_name(text))]
-            if len(near) > 1:
-                choices = ", ".join(near[:3]) + (" …" if len(near) > 3 else ".")
-                raise ChainroomError(
-                    f"'{clean(text, 20)}' matches {len(near)} names: {choices} Press {key} for a list."
-                )
-            if not near:
-                self._read_contract(text)  # its error has the whole name
-            near = near or [names[match] for match in get_close_matches(text.casefold(), names)]
-            advice = "See the Contracts screen." if is_whole_name(text) else f"Press {key} for a list."
-            hint = f"Did you mean {', '.join(near)}?" if near else advice
-            raise ChainroomError(f"There is no recipient '{clean(text, 20)}'. {hint}")
-        address = decode_address(text)
-        return address, self.get_name(address)
-
-    def _advise_on_sender(self, name: str, key: str) -> str:
-        """Suggest another wallet's account of the same name, since every wallet begins with the same one."""
-        namesakes = [
-            other.name
-            for other in self.recipients
-            if other.wallet and fold_name(other.name).startswith(fold_name(f"{name.strip()} ("))
-        ]
-        if not namesakes:
-            return "To pay this account, switch to another one first."
-        more = f" Press {key} for a list." if len(namesakes) > 1 else ""
-        return f"Did you mean {namesakes[0]}?{more}"
-
-    def _is_sender(self, name: str) -> bool:
-        return self._account is not None and fold_name(name) == fold_name(self._account.label)
-
-    def get_name(self, address: Address) -> str:
-        """Return the name of an address, or an empty string."""
-        return next((recipient.name for recipient in self.recipients if recipient.address == address), "")
 
     def fill(self, name: str = "", amount: str = "", memo: str = "") -> None:
         self.to_field.value = name
@@ -495,7 +420,7 @@ class SendForm(Vertical):
     def knows_recipient(self) -> bool:
         """Whether the recipient's name or address is valid."""
         try:
-            return bool(self.read_recipient(self.to_field.value.strip()))
+            return bool(self.recipients.read(self.to_field.value.strip()))
         except ChainroomError:
             return False
 
@@ -515,20 +440,8 @@ class SendForm(Vertical):
             self._complete_name()
 
     def _complete_name(self) -> None:
-        if name := self._find_completion(self.to_field.value):
+        if name := self.recipients.find_completion(self.to_field.value):
             self.to_field.value = name
-
-    def _find_completion(self, typed: str) -> str | None:
-        """Return the only name that begins with a text; None if the text is already a name, or fits several."""
-        text = fold_name(typed)
-        if not text or self.find(typed) is not None or self._is_sender(text) or self._find_contract(typed):
-            return None
-        begun = [recipient for recipient in self.recipients if fold_name(recipient.name).startswith(text)]
-        begun = [recipient for recipient in begun if not recipient.wallet] or begun  # other wallets come last
-        # nobody means "Ana (simulated)"
-        names = [recipient.name for recipient in begun if recipient.wallet or not recipient.name.endswith(")")]
-        names = [name for name in names if fold_name(name) == text] or names
-        return names[0] if len(names) == 1 else None
 
     @on(Input.Submitted)
     def on_enter(self, event: Input.Submitted) -> None:
@@ -613,7 +526,7 @@ class SendForm(Vertical):
 
         def take(chosen: Recipient | None) -> None:
             if chosen is not None:
-                self.to_field.value = self.write_recipient(chosen)
+                self.to_field.value = self.recipients.write(chosen)
                 self.amount_field.focus()
 
-        self.app.push_screen(RecipientDialog(self.recipients, self.app.ledger), take)
+        self.app.push_screen(RecipientDialog(self.recipients.listed, self.app.ledger), take)

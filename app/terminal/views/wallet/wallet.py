@@ -39,7 +39,7 @@ from app.terminal.views.wallet.accounts import get_coins
 from app.terminal.views.wallet.card import NO_ACCOUNT, build_card, build_invitation
 from app.terminal.views.wallet.figure import CRAMPED_CELLS, FRAME_CELLS, Balances
 from app.terminal.views.wallet.history import ELSEWHERE, NO_PAYMENTS, PaymentHistory
-from app.terminal.wallet_dialogs.dialogs import ContactDialog, list_recipients
+from app.terminal.wallet_dialogs.dialogs import ContactDialog
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import OF_LESSON, need_account
 from app.terminal.wallet_dialogs.mining import describe_income
@@ -51,6 +51,7 @@ from app.terminal.wallet_dialogs.pay import (
     review_and_send,
 )
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.recipients import list_recipients
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
 from app.terminal.widgets.buttons import KeyButton, fit_row
@@ -428,7 +429,8 @@ class WalletView(Panels, View):
         event.prevent_default()
         if event.row < len(self.app.wallets.contacts):
             contact = self.app.wallets.contacts[event.row]
-            self.form.fill(self.form.get_name(contact.address) or write_address(contact.address, self.app.ledger))
+            name = self.form.recipients.get_name(contact.address)
+            self.form.fill(name or write_address(contact.address, self.app.ledger))
             self.start_payment()
             self.form.enter()
 
@@ -443,7 +445,7 @@ class WalletView(Panels, View):
         if self.app.account is None:
             get_coins(self.app)
             if self.app.wallets.account is not None:
-                self.form.fill(next((recipient.name for recipient in self.form.recipients), ""), "5")
+                self.form.fill(next((recipient.name for recipient in self.form.recipients.listed), ""), "5")
                 self.call_after_refresh(self.start_payment)
             return
         self.active = 0

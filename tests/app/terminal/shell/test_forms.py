@@ -42,13 +42,12 @@ from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.dialogs import (
     AccountDialog,
     ContactDialog,
-    Recipient,
-    RecipientDialog,
     ReviewDialog,
     UnlockDialog,
 )
 from app.terminal.wallet_dialogs.manage import PartingDialog, RevealDialog
 from app.terminal.wallet_dialogs.proposal import ProposalDialog
+from app.terminal.wallet_dialogs.recipients import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
 from app.timeline.race import Race
 from app.views.wallet.address_book import Contact

@@ -15,7 +15,7 @@ from app.terminal.views.explorer.proof import ProofPage
 from app.terminal.views.explorer.tampering import TamperPage
 from app.terminal.views.network.consensus import ConsensusPage
 from app.terminal.views.network.permissions import AccessPage
-from app.terminal.wallet_dialogs.dialogs import Recipient, RecipientDialog
+from app.terminal.wallet_dialogs.recipients import Recipient, RecipientDialog
 from app.terminal.widgets.canvas import PaintedWidget
 from app.terminal.widgets.transport_bar import TransportBar
 from app.views.wallet.wallet import build_new_phrase

@@ -151,7 +151,7 @@ async def test_other_wallets_can_be_paid_and_change_no_name(home):
         club.hide_account(club.add_account(keys, "Hidden"), is_hidden=True)
         form = player.wallet.form
         await player.advance(1)
-        names = [recipient.name for recipient in form.recipients if recipient.wallet]
+        names = [recipient.name for recipient in form.recipients.listed if recipient.wallet]
         assert names == ["Dues", "baker (Club)", "Bak (Club)", "Bakery", "Maya (Club)"]
         for typed in "baker", "Bak":
             await player.press("s", *typed, "tab", "3")

@@ -38,7 +38,10 @@ async def check_refusal(player: Player, amount: str, sentence: str, memo: str = 
 
 
 def read_amounts(player: Player, name: str) -> list[int]:
-    return [holding.amount for holding in player.app.payments.list_holdings(player.wallet.form.find(name).address)]
+    return [
+        holding.amount
+        for holding in player.app.payments.list_holdings(player.wallet.form.recipients.find(name).address)
+    ]
 
 
 async def test_a_token_is_sent_and_sped_up_for_the_estimated_fee(tmp_path: Path) -> None:

@@ -21,11 +21,11 @@ from app.terminal.views.wallet.accounts import ReceiveDialog
 from app.terminal.wallet_dialogs.dialogs import (
     AccountDialog,
     ContactDialog,
-    RecipientDialog,
     ReviewDialog,
     UnlockDialog,
 )
 from app.terminal.wallet_dialogs.holders import get_plain_holders
+from app.terminal.wallet_dialogs.recipients import RecipientDialog
 from app.terminal.wallet_dialogs.send import SendForm
 from app.terminal.widgets.explanation import ExplanationModal
 from app.terminal.widgets.field_list import FieldList
@@ -187,7 +187,9 @@ async def test_pays_the_right_participant_when_names_collide(home: Path) -> None
         player.wallet.form.fill("Omar")
         await player.see("address book")
         player.app.submit(TakeNode(4, "Omar", participant))
-        await player.until(lambda: player.wallet.form.find(player.wallet.form.to_field.value).address == friend)
+        await player.until(
+            lambda: player.wallet.form.recipients.find(player.wallet.form.to_field.value).address == friend
+        )
         await player.see(f"Omar ({shorten_address(friend)})")  # still the one who was meant
         for name, recipient in (("omar", participant), (f"Omar ({shorten_address(friend)})", friend)):
             await player.pay(name, "1")
@@ -457,7 +459,7 @@ async def test_adds_watches_and_cycles_through_accounts(home: Path) -> None:
         assert "can be spent" not in player.text
         await player.press("right_square_bracket")
         await player.see("▸ Maya", "can be spent")
-        assert {recipient.name: recipient.kind for recipient in player.wallet.form.recipients}[
+        assert {recipient.name: recipient.kind for recipient in player.wallet.form.recipients.listed}[
             "[/red] Shop"
         ] == "watched"
 
@@ -743,7 +745,7 @@ async def test_an_ambiguous_name_prefix_is_not_completed(home: Path) -> None:
     async with play_with_coins(home) as player:
         for node, name in ((3, "Max B"), (4, "Max K")):
             player.app.submit(TakeNode(node, name, Address(bytes([node]) * 20)))
-        await player.until(lambda: player.wallet.form.find("Max K") is not None)
+        await player.until(lambda: player.wallet.form.recipients.find("Max K") is not None)
         await player.press("s", *"Max", "enter")
         await player.see("'Max' matches 2 names: Max B, Max K.")
         assert player.wallet.form.to_field.value == "Max"
