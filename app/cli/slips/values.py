@@ -31,7 +31,7 @@ class Kind(NamedTuple):
     accepts: Accepts | None = None
     """Whether a value is certainly right. Free text has none, and only free text may simply lack its quotes."""
     is_own_name: bool = False
-    """Whether it names something that the user has made, so that the example can't replace a refused value."""
+    """Whether it names something that only the user knows, so that the example can't replace a refused value."""
 
     def list_meant(self, text: str) -> list[str]:
         """Return the text if it is certainly right, or else the nearest values that are."""
@@ -288,7 +288,7 @@ KINDS: Final = {
     "KEY": _ACCOUNT,
     "ACCOUNT": _ACCOUNT,
     "LABEL": Kind("Savings"),
-    "TO": _ADDRESS,
+    "TO": _ADDRESS._replace(is_own_name=True),
     "AMOUNT": Kind("2.5"),
     "MESSAGE": Kind("It was me"),
     "CODE": Kind("K7MP2X"),

@@ -518,7 +518,9 @@ def test_a_contract_is_paid_only_by_its_whole_name(
     Saves(get_saves()).write("pizza", build_document(Session(payer.simulation)))
     name = f"0xPizza@{encode_address(token)[-4:]} (token)"
     options = ("1", "--run", "pizza", "--for", "0s", "--password-stdin")
-    check_failure(chainroom("wallet", "send", "PZZ", *options, stdin=PASSWORD), name)
+    refused = chainroom("wallet", "send", "PZZ", *options, stdin=PASSWORD)
+    check_failure(refused, name)
+    assert "cr1" not in refused.stderr  # an example would be a stranger's address
     assert f"sent 1 CR to {encode_address(token)}" in do("send", name, *options, stdin=PASSWORD)
     assert f"→ {name}" in do("history", "--run", "pizza")
     assert "Pizza" not in do("history", "--run", "pizza", "--json") + do("history", "--run", "pizza", "--csv", "-")
