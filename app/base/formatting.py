@@ -91,7 +91,7 @@ def round_up(amount: int, ledger: LedgerParameters) -> int:
 
 def format_stake(amount: int, decimals: int | None = None) -> str:
     """Return an amount in consensus units (10⁻⁹ coins) with its symbol."""
-    return f"{units.format_amount(amount, decimals)} {COIN_SYMBOL}"
+    return f"{_shorten(amount, decimals, units.COIN_DECIMALS)} {COIN_SYMBOL}"
 
 
 def format_price(per_gas: int, ledger: LedgerParameters) -> str:

@@ -110,6 +110,11 @@ def test_amounts_are_parsed_and_formatted_with_the_decimals_of_the_run() -> None
     assert parse_link(format_link(link, 18), 18) == link
 
 
+def test_a_stake_below_one_coin_is_not_shown_as_zero() -> None:
+    stakes = (0, 5 * 10**8, 325 * 10**8)
+    assert [formatting.format_stake(stake, 0) for stake in stakes] == ["0 CR", "0.5 CR", "32 CR"]
+
+
 def test_a_proof_states_the_decimals_it_assumes() -> None:
     simulation = start()
     proof = build_proof(simulation.world, Entity("address", ACCOUNT), simulation.now_us)
