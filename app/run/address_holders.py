@@ -172,6 +172,10 @@ class Holders:
         self.is_in_full = False
         """Whether texts are for copying, so that nothing in them is shortened or replaced by a name."""
 
+    def get_note(self, transaction: bytes) -> str:
+        """Return the user's note on a transaction, or an empty string."""
+        return self.notes.get(Hash(transaction), "")
+
     def in_full(self) -> "Holders":
         """Return the same holders for a text that is copied: they describe every address by writing it in full."""
         full = copy(self)

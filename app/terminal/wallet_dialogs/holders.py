@@ -26,7 +26,7 @@ def get_plain_holders(app: WalletProgram, world: World) -> Holders:
     return Holders(
         world=world,
         labels=labels,
-        notes=app.wallets.labels.transactions,
+        notes={} if app.is_presenting else app.wallets.labels.transactions,
         kinds=kinds,
         name_code=app.contract_lookup.name_code,
         elsewhere=app.wallets.build_holders_elsewhere(),

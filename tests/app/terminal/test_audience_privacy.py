@@ -116,6 +116,27 @@ async def test_no_screen_of_the_projector_or_an_export_has_private_words(tmp_pat
     assert opened == []
 
 
+async def test_presenter_mode_hides_labels_at_once_and_keeps_them(tmp_path):
+    async with play_with_coins(tmp_path, (160, 46), views=()) as presenter:
+        labelled = 0
+        for screen in await pay_privately(presenter, tmp_path):
+            await show_location(presenter.app, screen)
+            await presenter.until(lambda screen=screen: screen.subject in find_selection(presenter.app).subject)
+            if "Lawyer" in presenter.text:
+                labelled += 1
+                await presenter.press(*in_menu("Presenter mode"))
+                await presenter.until(lambda: presenter.app.is_presenting and "Lawyer" not in presenter.text)
+                await presenter.press(*in_menu("Presenter mode"))
+                await presenter.see("Lawyer")
+        assert labelled >= 2
+        await show_location(presenter.app, Location("wallet"))
+        await presenter.press(*in_menu("Presenter mode"), "n")
+        await presenter.see("Your audience can read this note")
+        await presenter.press("enter")
+        await presenter.until(lambda: not presenter.app.screen.is_modal)
+        assert [*presenter.app.wallets.labels.transactions.values()] == ["Lawyer", "Lawyer"]
+
+
 def is_showing(projector, screen):
     shown = find_selection(projector.app)
     return shown.screen == screen.screen and screen.subject in shown.subject

@@ -71,7 +71,7 @@ class PageScreen(Panels, RunScreen):
 
     def show_body(self, session: Session) -> None:
         """Update the page to the cursor."""
-        if not self.pace.is_due(session, self._entity):
+        if not self.pace.is_due(session, self._entity, self.app.is_presenting):
             return
         page = self.build_page(session)
         self.set_class(isinstance(page, NotThere), "-empty")

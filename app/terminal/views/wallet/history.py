@@ -40,6 +40,7 @@ ELSEWHERE: Final = f"No payments in this account yet. Press {name_key('wallet.ne
 NONE_FOUND: Final = (
     f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all."
 )
+SEEN_BY_AUDIENCE: Final = "Your audience can read this note here, but presenter mode hides it everywhere else."
 
 
 class PaymentHistory(PaymentRows):
@@ -65,15 +66,14 @@ class PaymentHistory(PaymentRows):
         self, payments: Sequence[Payment | Income], holders: NamingHolders, empty: str, width: int
     ) -> None:
         """List the payments that the search finds. ``width`` includes the frame."""
-        labels = self.app.wallets.labels
         is_narrow = width < 98
-        names = holders.labels, holders.elsewhere, holders.participants, holders.contracts, labels.records
+        names = holders.labels, holders.elsewhere, holders.participants, holders.contracts, holders.notes
         row_keys = [compute_row_key(payment) for payment in payments]
         key = (row_keys, empty, width, self.words, names)
         if key == self._built_from:
             return
         self._built_from = key
-        shown = filter_payments(payments, self.words, holders, labels.get_transaction_label)
+        shown = filter_payments(payments, self.words, holders, holders.get_note)
         promise = get_promise(self.app.payments.world)
         title = f"History · {len(shown)} of {len(payments)} with '{clean(self.words, 30)}'"
         self.border_title = Content(title if self.words else "History")
@@ -93,11 +93,10 @@ class PaymentHistory(PaymentRows):
             row = shown[position]
             if isinstance(row, Income):
                 return build_income_entry(row, holders.ledger, is_narrow=is_narrow, is_cramped=is_cramped)
-            label = labels.get_transaction_label(row.id)
             return build_entry(
                 row,
                 holders,
-                label,
+                holders.get_note(row.id),
                 parts=parts,
                 is_narrow=is_narrow,
                 promise=promise,
@@ -118,7 +117,8 @@ class PaymentHistory(PaymentRows):
         def keep(values: Values) -> None:
             labels.set_transaction_label(payment.id, values["label"])
 
-        lead = "Only you can see this note. It is exported with your other labels. To remove it, clear the field."
+        privacy = SEEN_BY_AUDIENCE if self.app.is_presenting else "Only you can see this note."
+        lead = f"{privacy} It is exported with your other labels. To remove it, clear the field."
         field = Field("label", "label", labels.get_transaction_label(payment.id), "what this was for")
         self.app.push_screen(
             Dialog(Form(title="Label the payment", lead=lead, fields=[field], button="Save", act=keep))
@@ -149,7 +149,7 @@ class PaymentHistory(PaymentRows):
             holders = get_holders(self.app, payments.world)
             get_label = self.app.wallets.labels.get_transaction_label
             found = payments.compute_account(address, sys.maxsize).list_history()  # the screen lists only the newest
-            rows = filter_payments(found, self.words, holders, get_label)
+            rows = filter_payments(found, self.words, holders, holders.get_note)
             return build_csv(rows, get_plain_holders(self.app, payments.world), get_label)
 
         which = f"only the payments with “{clean(self.words, 30)}”. To export them all, clear the search"
