@@ -12,6 +12,7 @@ import os
 import pickle
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import time
@@ -52,6 +53,8 @@ pytest.register_assert_rewrite(*HELPERS - sys.modules.keys())  # so that their f
 
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # otherwise each program that a test starts compiles all modules again
 sys.dont_write_bytecode = False
+if signal.getsignal(signal.SIGINT) == signal.SIG_IGN:  # as in a background job; every program would inherit that
+    signal.signal(signal.SIGINT, signal.default_int_handler)
 gc.set_threshold(8_000_000, 10, 10)  # hardly ever during a test; see ``collect_garbage``
 COLLECT_ABOVE = 1_000_000
 """New objects above which garbage is collected before the next test."""

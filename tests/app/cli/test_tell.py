@@ -2,7 +2,6 @@
 
 import os
 import re
-import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -120,8 +119,6 @@ def test_a_listener_pauses_acts_and_ends(tmp_path: Path) -> None:
         env={**os.environ, "CHAINROOM_HOME": str(tmp_path)},
         encoding="utf-8",
         timeout=PATIENCE_S,
-        # jobs in the background ignore it
-        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.default_int_handler),
     )
     program.expect("The network has started")
     program.sendline("")

@@ -1,6 +1,5 @@
 """A lesson that needs much work is never refused if it is the user's own. One from a link asks whether to go on."""
 
-import signal
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -139,9 +138,7 @@ def test_a_real_terminal_shows_the_question_and_the_progress_and_can_cancel(tmp_
     asked.process.close()
 
     Path("slow.toml").write_text(LESSON.replace('"20s"', '"300d"'), "utf-8")
-    inherited = signal.signal(signal.SIGINT, signal.default_int_handler)  # a background job would pass on its SIG_IGN
     endless = Terminal(tmp_path / "home", "lesson", "start", str(tmp_path / "slow.toml"))
-    signal.signal(signal.SIGINT, inherited)
     endless.process.expect("preparing the lesson", timeout=60)
     endless.process.sendintr()
     endless.process.expect("interrupted")

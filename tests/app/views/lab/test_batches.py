@@ -104,13 +104,12 @@ def test_workers_give_the_same_output(arguments: list[str], tasks: int, monkeypa
 
 
 SLOW_WORKERS = """
-import os, signal, time
+import os, time
 if __name__ == "__main__":
     from app.__main__ import main
     from app.views.lab import batches
     batches.WORTH_WORKERS_S = 0
     batches.count_cores = lambda: 2
-    signal.signal(signal.SIGINT, signal.default_int_handler)  # a background job would ignore it
     main()
 else:
     os.write(1, b"starting\\n")
