@@ -31,6 +31,7 @@ from app.timeline.director import list_own_commands
 from app.timeline.locations import read_location
 from app.timeline.slides import go_to_slide, has_written_captions, list_slides
 from app.timeline.timeline import TimelineEntry, get_timeline
+from app.views.wallet.balances import compute_account
 from app.views.wallet.payment_history import name_payment
 from chain.simulation.reorgs import ForkFinder, ObservedReorg, ReorgFinder, find_reorgs
 from chain.simulation.world import World
@@ -241,10 +242,11 @@ def _describe_reorgs(world: World, observed: Iterable[ObservedReorg]) -> list[Ti
 
 
 def _find_payments(app: WalletProgram) -> list[TimelineEntry]:
-    """Return the user's payments, contract calls and other transactions, without their states, which come later."""
-    holders = get_holders(app, app.run_shown.simulation.world)
+    """Return the user's transactions in the whole run, without their states, which come later."""
+    holders = get_holders(app, app.world)
+    end_us = app.run_shown.end_us
     return [
         TimelineEntry(payment.time_us, "payment", name_payment(payment, holders))
         for account in app.wallets.accounts
-        for payment in app.payments.compute_account(account.address).list_payments()
+        for payment in compute_account(app.world, app.payments.node, end_us, account.address).list_payments()
     ]

@@ -13,6 +13,8 @@ from app.terminal.widgets.transport_bar import TransportBar
 from app.timeline.captions import build_caption
 from tests.app.conftest import Opened
 from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.screen_tour import pay
+from tests.helpers.wallet_player import play_with_coins
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -41,6 +43,20 @@ async def test_the_next_moment_is_the_neighbour_in_the_list(story_app: Opened) -
             earlier = [moment for moment in moments if moment.time_us < cursor_us]
             assert find_next_moment(program, 1) == min(later, default=None)
             assert find_next_moment(program, -1) == max(earlier, default=None)
+
+
+async def test_the_keys_reach_payments_in_both_directions(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    async with play_with_coins(tmp_path) as player:
+        await pay(player, "Omar", "5")
+        paid_us = player.payments[0].time_us
+        await player.advance(1)
+        moments = find_moments(player.app)
+        player.session.seek(paid_us - 1)
+        assert find_moments(player.app) == moments
+        await player.press("right_curly_bracket")
+        await player.see("payment: −5 → Omar")
+        assert player.session.cursor_us == paid_us
 
 
 async def test_the_timeline_explains_its_marks(story_app: Opened) -> None:
