@@ -35,10 +35,15 @@ def build_card(
     is_live: bool,
     is_own: bool,
     is_sending: bool,
+    is_selected: bool,
 ) -> list[Line]:
-    """Return the lines below the balances. ``tokens`` are those that have no room there."""
+    """Return the lines below the balances. ``tokens`` are those that have no room there.
+
+    ``y`` copies the selection, so it is offered only if the account ``is_selected``.
+    """
     address = write_account(account, app.ledger)
-    copying = _offer("y Copy", "Q QR") if width >= 80 and account == app.account and not app.is_for_audience else []
+    ways = ("y Copy", "Q QR") if is_selected else ("Q Copy or QR",)
+    copying = _offer(*ways) if width >= 80 and account == app.account and not app.is_for_audience else []
     can_pay = is_live and is_own and not account.is_watch_only
     paying = _offer("s Send", "f Get coins") if can_pay and not is_sending else []
     listed = " · ".join(f"{token.whole}{token.fraction} {token.label}" for token in tokens)

@@ -234,6 +234,12 @@ class WalletView(Panels, View):
         app = self.app
         return app.authors_account is not None and not (app.is_in_story or app.is_for_audience)
 
+    @property
+    def _is_account_selected(self) -> bool:
+        """Whether the focus is on no payment, contact, number or moment."""
+        focused = self.screen.focused
+        return self._is_sending or focused is self.accounts or (focused is self.history and not self.history.shown)
+
     def _list_accounts(self) -> tuple[WalletAccount, ...]:
         lent = self.app.authors_account or self.app.lesson_account
         if lent is None:
@@ -357,6 +363,7 @@ class WalletView(Panels, View):
             is_live=session.is_live,
             is_own=not (lending or is_for_audience),
             is_sending=self._is_sending,
+            is_selected=self._is_account_selected,
         )
         if not (has_form and self._is_folded):  # a small window needs these rows for the form
             lines += _wrap_prose(describe_income(self.app, account.address), "text", cells)

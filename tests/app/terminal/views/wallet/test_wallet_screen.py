@@ -749,3 +749,14 @@ async def test_an_ambiguous_name_prefix_is_not_completed(home: Path) -> None:
         await player.press("s", *"Max", "enter")
         await player.see("'Max' matches 2 names: Max B, Max K.")
         assert player.wallet.form.to_field.value == "Max"
+
+
+@pytest.mark.parametrize("keys", [(), ("s",), ("v",), ("v", "v"), ("v", "v", "v")])
+async def test_the_button_beside_the_address_copies_the_address(tmp_path: Path, keys: tuple[str, ...]) -> None:
+    async with play_with_coins(tmp_path, (120, 36)) as player:
+        await player.press(*keys)
+        await player.click("Copy")
+        if player.app.screen.is_modal:
+            await player.press("f2")
+        await player.until(lambda: player.app.clipboard)
+        assert player.app.clipboard == player.app.account.address_text
