@@ -48,12 +48,12 @@ from app.run.snapshots.run_cache import cache_run, skip_ahead
 from chain.consensus.protocol_file import MissingProtocol, find_file_name
 from chain.errors import InvalidReplay
 from chain.lab.finality_words import CORRECTIONS
-from chain.ledger.parameters import LedgerParameters
 from chain.replay import Replay, record
 from chain.scenario import build
 from chain.simulation.commands import AnyFault
-from chain.simulation.report import compute_report
+from chain.simulation.report import compute_report, compute_verdict
 from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
 from chain.units import COIN_SYMBOL, TimeUs, format_time, parse_span
 
 
@@ -101,7 +101,7 @@ def run(
     if as_json:
         print_json(report)
     elif not is_traced:
-        print_report(report, simulation.world.setup.ledger)
+        print_report(report, simulation.world)
     if save is not None:  # last, since a failure must not cost the results
         write_save(open_saves(), save, record(simulation), Request.FORCE if force else None, identity=make_identity())
         note_if_last(save)
@@ -130,9 +130,9 @@ def _describe_energy(report: dict[str, Any]) -> str:
     return f"{report['energy_kwh']:.3f} kWh"
 
 
-def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
+def print_report(report: dict[str, Any], world: World) -> None:
     """Print the report of a run as a table, after any failures and notes on its verdict."""
-    verdict = report["verdict"]
+    verdict = compute_verdict(world)
     for sentence in (*describe_failures(verdict), *describe_notes(verdict)):
         print_text(sentence)
     mark = " (see above)"
@@ -173,7 +173,7 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
                 "propagation",
                 f"half {_show(propagation['t50_ms'], 'ms')}, nine tenths {_show(propagation['t90_ms'], 'ms')}",
             ),
-            ("supply", f"{format_amount(report['supply'], ledger)} {COIN_SYMBOL}"),
+            ("supply", f"{format_amount(report['supply'], world.setup.ledger)} {COIN_SYMBOL}"),
             ("energy", _describe_energy(report)),
             *(("fault", _describe_fault(fault)) for fault in report["faults"]),
             ("digest", report["digest"]),
@@ -222,7 +222,7 @@ def replay_save(save: str, verify: bool, trace: bool, since: str | None, as_json
         print_json(report | {"verified": True, "events": events})
         return
     if not verify:
-        print_report(report, replay.simulation.world.setup.ledger)
+        print_report(report, replay.simulation.world)
     end = format_time(replay.document.end_us)
     print_text(f"verified: {events} events to {end}, digest {replay.document.digest}")
 

@@ -13,6 +13,8 @@ from math import fsum
 from statistics import median
 from typing import Any
 
+import msgspec
+
 from chain.consensus import registry
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidProtocol, InvalidScenario, describe_error
@@ -50,6 +52,8 @@ class Comparison:
     judging_us: dict[str, int] = field(default_factory=dict)
     """How long each protocol must run after a fault for a failure to show."""
     _next_fault: int = 0
+    shown_scores: list[dict[str, Any]] = field(default_factory=list)
+    """The same as ``scores``, with each ``Period`` as its description needs it."""
 
     def __post_init__(self) -> None:
         """Build every run once, so that errors appear before the first one starts."""
@@ -86,7 +90,8 @@ class Comparison:
         try:
             if self._run_slice(self._running, max_events):
                 self.refusals += describe_refusals(self._running)
-                self.scores.append(compute_score(self._running))
+                self.shown_scores.append(compute_score(self._running))
+                self.scores.append(msgspec.to_builtins(self.shown_scores[-1]))
                 self._running = None
         except InvalidProtocol:
             raise

@@ -42,7 +42,10 @@ _REQUESTS: Final = (
 
 
 class Period(dict[str, Any]):
-    """A halt or a pause in a verdict. Its attributes make its description exact, and are no part of the JSON."""
+    """A halt or a pause in a verdict. Its attributes make its description exact, and are no part of the JSON.
+
+    The library's entry points return plain dictionaries instead, which any serialiser can write.
+    """
 
     has_losing_blocks = False
     """Whether blocks were made during a halt, off the best chain."""
@@ -73,7 +76,7 @@ def compute_report(simulation: Simulation) -> dict[str, Any]:
         "supply": world.ledger.state(best.hash).compute_total_balance(),
         "energy_kwh": compute_energy_kwh(world),
         "faults": [compute_fault(world, fault, canonical) for fault in world.faults],
-        "verdict": compute_verdict(world),
+        "verdict": msgspec.to_builtins(compute_verdict(world)),
     }
 
 

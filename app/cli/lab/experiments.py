@@ -121,11 +121,11 @@ def compare_protocols(
         f"energy: {score['energy_real_network']}"
         for score in comparison.scores
     )
-    failures = describe_failed_runs(comparison.scores)
+    failures = describe_failed_runs(comparison.shown_scores)
     if failures:
         legend.append("! marks an average from a run that failed. It does not show how fast the protocol is.")
     legend += notes
-    verdicts = failures + describe_noted_runs(comparison.scores)
+    verdicts = failures + describe_noted_runs(comparison.shown_scores)
     print_result(as_json, comparison.scores, *verdicts, build_table(comparison.scores), *legend)
 
 

@@ -12,7 +12,11 @@ from click.testing import Result
 from app.cli.lab import experiments
 from app.run.commands.caveats import list_caveats
 from app.run.saves.starting import list_scenarios, read_shipped_scenario
+from chain.lab.compare import Comparison
 from chain.lab.sweep import VERDICT_COLUMNS
+from chain.scenario import apply_settings, build, load_scenario
+from chain.simulation.report import compute_report
+from chain.units import SECOND
 from tests.helpers.resting_protocol import build_streamlet
 from tests.protocol_files import TUTORIAL
 
@@ -227,6 +231,18 @@ def test_a_healthy_eos_network_is_final_within_the_stated_wait(
         "usual_seconds": 2 * producers,
         "is_first": True,
     }
+
+
+def test_the_library_returns_halts_and_pauses_as_plain_data() -> None:
+    scenario = apply_settings(load_scenario(SPLIT, "split"), ["consensus.protocol=tendermint"])
+    comparison = Comparison(scenario, ("tendermint",), 1, 300 * SECOND)
+    while not comparison.advance():
+        pass
+    run = build(scenario, 1)
+    run.run_until(300 * SECOND)
+    for verdict in (compute_report(run)["verdict"], *comparison.scores):
+        assert {type(period) for period in verdict["halts"]} == {dict}
+        assert {type(period) for period in verdict["notes"]["finality_pauses"]} == {dict}
 
 
 def test_a_halt_does_not_deny_the_blocks_of_a_shorter_side(chainroom: Chainroom) -> None:

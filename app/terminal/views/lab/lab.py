@@ -308,7 +308,7 @@ class LabView(Panels, View):
             self._board.focus()  # where ? explains a row
 
     def _take_scores(self, session: Session, comparison: Comparison, entries: Sequence[CommandEntry]) -> None:
-        self._scores = list(comparison.scores)
+        self._scores = list(comparison.shown_scores)
         self._caption = describe_comparison(session.simulation.world, comparison, entries)
         session.results[COMPARE] = summarize_scores(self._scores, self._caption)
         self._show_board()
