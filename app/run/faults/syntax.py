@@ -65,12 +65,16 @@ def list_span_names(kind: type[c.Fault]) -> list[str]:
 
 
 def _join_named_spans(kind: type[c.Fault], words: list[str]) -> list[str]:
-    """Turn ``by 12s`` into ``by=12s``. A number without a unit counts, so that it is not taken for a node."""
+    """Turn ``by 12s`` into ``by=12s``. A number without a unit counts, so that it is not taken for a node.
+
+    It doesn't count beside a valid span, which would replace it unnoticed.
+    """
+    span = _SPAN if any(re.fullmatch(_SPAN, word) for word in words) else r"-?\d.*"
     joined: list[str] = []
     for word in words:
         name = joined[-1] if joined else ""
         value = word.removeprefix(f"{name}=")
-        if name in list_span_names(kind) and (value != word or re.match(r"-?\d", word)):
+        if name in list_span_names(kind) and (value != word or re.fullmatch(span, word)):
             joined[-1] = f"{name}={value}"
         else:
             joined.append(word)

@@ -39,6 +39,10 @@ def test_offers_no_fault_that_is_refused_in_turn(shell: Any, typed: str) -> None
     assert (refused.exit_code, "Did you mean" in refused.stderr) == (1, False)
 
 
+def test_a_later_span_does_not_hide_a_number_without_a_unit(shell: Any) -> None:
+    assert shell(f"{RUN} --fault '0s lag by 2 3s'").exit_code == 1
+
+
 def test_shows_the_form_of_a_fault_without_a_location(shell: Any) -> None:
     [form] = re.findall("as in '(.+?)'", shell(f"{RUN} --fault '0s traffic lots'").stderr)
     assert shell(f"{RUN} --fault '0s {form}'").exit_code == 0
