@@ -57,7 +57,8 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
     chosen = find_account(wallets.keystore, account or None)
     service = run.open(wallets)
     get_label = wallets.labels.get_transaction_label
-    holders = wallets.get_holders(service.world)
+    is_export = as_json or target is not None  # those have no names of deployed contracts
+    holders = wallets.get_holders(service.world) if is_export else build_naming_holders(service)
     found = service.compute_account(chosen.address, sys.maxsize)
     rows = filter_payments(found.list_history(), search, holders, get_label)
     if target is not None:
@@ -67,8 +68,7 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
     views = {row.id: row.view for row in rows if isinstance(row, Payment)}
     income = [row for row in rows if isinstance(row, Income)]
     fields = _list_entries(found, rows, get_label) if as_json else []
-    shown = build_naming_holders(service)
-    table = [(format_clock(row.time_us), *_describe_row(row, shown)) for row in rows]
+    table = [(format_clock(row.time_us), *_describe_row(row, holders)) for row in rows]
     unsettled = (view for view in views.values() if view.trouble or view.is_waiting)
     reasons = [f"{format_clock(view.submission.submitted_us)} {view.state}: {describe_why(view)}" for view in unsettled]
     reasons += (

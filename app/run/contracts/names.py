@@ -10,7 +10,8 @@ Only ``NamingHolders`` show these names. Exports, the API and lessons use plain 
 import re
 import unicodedata
 from collections import defaultdict
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from functools import cached_property, lru_cache
 from itertools import count
 from typing import Final, NamedTuple
@@ -26,7 +27,7 @@ from app.run.payments.token_units import TAG, TAG_LETTERS, are_alike, list_shape
 from app.run.payments.tokens import MAX_LETTERS, get_token_after
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.artifact import Artifact
-from chain.errors import InvalidInput
+from chain.errors import ChainroomError, InvalidInput, describe_error
 from chain.ledger.actions import Create
 from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
@@ -43,6 +44,10 @@ _SIGNS: Final = f'{TAG},;:|"#·_'
 """They would split a list, or imitate a tag or a link. So would brackets."""
 _TYPED: Final = re.compile(rf"(.*?)(?: ?{TAG} ?([0-9a-z]+))?(?: ?\((token|contract)\))?")
 _LITERAL: Final = re.compile(rf"{ZERO_NAME}|address ?\(.*")
+
+
+class IncompleteName(InvalidInput):
+    """A text is only a part of a contract's name, or fits several contracts."""
 
 
 class _Contract(NamedTuple):
@@ -100,6 +105,17 @@ def _is_literal(text: str) -> bool:
 def is_whole_name(text: str) -> bool:
     """Return whether a text ends like a contract's name, which no address does."""
     return _split(text)[2] != ""
+
+
+@contextmanager
+def suggesting_first(names: Sequence[str]) -> Iterator[None]:
+    """Put similar names of people before the advice on a contract's name, which anybody could have chosen."""
+    try:
+        yield
+    except IncompleteName as error:
+        if not names:
+            raise
+        raise ChainroomError(f"Did you mean {', '.join(names)}? {describe_error(error)}") from None
 
 
 def _split(text: str) -> tuple[str, str, str]:
@@ -256,7 +272,7 @@ class ContractNames:
     def find(self, text: str, *, is_whole: bool = False) -> Address | None:
         """Return the contract that a text means, or None if it resembles no name.
 
-        With ``is_whole``, as for a payment, a symbol or a title without its suffix is not enough. Raises InvalidInput
+        With ``is_whole``, as for a payment, a symbol or a title without its suffix is not enough. Raises IncompleteName
         with the names that would work.
         """
         alias, tag, suffix = _split(text)
@@ -296,7 +312,7 @@ class ContractNames:
         addresses = sorted(get_contract_index(self._world).interactions, key=lambda address: not self.is_own(address))
         return [contract for address in addresses if (contract := self._read(address))]
 
-    def _refuse(self, text: str, contracts: list[_Contract]) -> InvalidInput:
+    def _refuse(self, text: str, contracts: list[_Contract]) -> IncompleteName:
         names = [str(self.get(contract.address)) for contract in contracts[:MAX_LISTED]]
         others = len(contracts) - len(names)
         choices = join_choices([*names, f"one of {others} more"] if others else names)
@@ -305,7 +321,7 @@ class ContractNames:
             sentence = f"'{shown}' fits {len(contracts)} contracts. Enter {choices}."
         else:
             sentence = f"For the contract, enter its whole name: {choices}."
-        return InvalidInput("name", shown, choices, sentence=sentence)
+        return IncompleteName("name", shown, choices, sentence=sentence)
 
 
 _written = per_world(dict[Address, str])

@@ -16,7 +16,7 @@ from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.run.address_holders import Holders, fold_name, write_address
-from app.run.contracts.names import is_whole_name
+from app.run.contracts.names import is_whole_name, suggesting_first
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -161,8 +161,9 @@ class Recipients:
                     f"'{clean(text, 20)}' matches {len(near)} names: {choices} Press {key} for a list."
                 )
             if not near:
-                self._read_contract(text)  # its error has the whole name
-            near = near or [names[match] for match in get_close_matches(text.casefold(), names)]
+                near = [names[match] for match in get_close_matches(text.casefold(), names)]
+                with suggesting_first(near):
+                    self._read_contract(text)  # its error has the whole name
             advice = "See the Contracts screen." if is_whole_name(text) else f"Press {key} for a list."
             hint = f"Did you mean {', '.join(near)}?" if near else advice
             raise ChainroomError(f"There is no recipient '{clean(text, 20)}'. {hint}")

@@ -423,6 +423,7 @@ def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel
         "out sent" if payment.is_outgoing else "in received",
         describe_other(payment, holders),
         *(holders.describe(party) for party in parties),
+        *(holders.shorten(party) for party in parties if holders.name_contract(party)),
         payment.memo,
         str(payment.tokens or ""),
         name_approval(payment.view, holders),

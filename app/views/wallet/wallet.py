@@ -37,6 +37,7 @@ from app.base.storage.wallet_files import (
 )
 from app.base.text import clean
 from app.run.address_holders import Holder, HolderKind, Holders, fold_name
+from app.run.contracts.names import suggesting_first
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook, Contact
 from app.views.wallet.labels import LABELS_FILE, LabelBook
 from app.views.wallet.multisig_proposals import MultisigProposal, sign_proposal
@@ -251,11 +252,12 @@ class Wallets:
                 raise ChainroomError(f"Several addresses have this name. Enter the address instead: {choices}.")
             if found:
                 return next(iter(found))
-        if address := find_in_run(text):
-            return address
         names = {fold_name(name): name for name, _ in known}
         begun = [name for name in names if name.startswith(fold_name(text))]
         near = [names[name] for name in begun[:5] or get_close_matches(fold_name(text), names)]
+        with suggesting_first(near):
+            if address := find_in_run(text):
+                return address
         advice = "Check the spelling, enter an address, or add the name to the address book."
         hint = f"Did you mean {', '.join(near)}?" if near else advice
         raise ChainroomError(f"There is no recipient with this name. {hint}")

@@ -514,6 +514,7 @@ def test_a_contract_is_paid_only_by_its_whole_name(
 ) -> None:
     payer = Payer()
     token = deploy(payer, build_create(load_artifact("token"), ("0xPizza", "PZZ", 2, 1000)))
+    deploy(payer, build_create(load_artifact("token"), ("Imitation", "MAI", 2, 1000)))
     payer.include(payer.send(Transfer(decode_address(restored), 10**10)))
     Saves(get_saves()).write("pizza", build_document(Session(payer.simulation)))
     name = f"0xPizza@{encode_address(token)[-4:]} (token)"
@@ -521,6 +522,8 @@ def test_a_contract_is_paid_only_by_its_whole_name(
     refused = chainroom("wallet", "send", "PZZ", *options, stdin=PASSWORD)
     check_failure(refused, name)
     assert "cr1" not in refused.stderr  # an example would be a stranger's address
+    check_failure(chainroom("wallet", "send", "MAI", *options, stdin=PASSWORD), "Did you mean Main? For the contract")
     assert f"sent 1 CR to {encode_address(token)}" in do("send", name, *options, stdin=PASSWORD)
-    assert f"→ {name}" in do("history", "--run", "pizza")
+    for word in ("pizza", encode_address(token)[:8]):
+        assert f"→ {name}" in do("history", "--run", "pizza", "--search", word)
     assert "Pizza" not in do("history", "--run", "pizza", "--json") + do("history", "--run", "pizza", "--csv", "-")

@@ -8,6 +8,7 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from chain.contracts.library import load_artifact
 from chain.units import Address
 from chain.wallet.address import encode_address, shorten_address
+from tests.helpers.screen_tour import STRANGER
 from tests.helpers.wallet_player import Player, play_with_coins
 
 
@@ -44,6 +45,14 @@ async def test_send_takes_only_the_whole_name_and_warns_as_of_a_stranger(tmp_pat
         await player.until(export.exists)
         assert shorten_address(token) in export.read_text(encoding="utf-8-sig")
         assert "create token" in export.read_text(encoding="utf-8-sig")
+
+
+async def test_a_contract_does_not_displace_the_suggestion_of_a_contact(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path) as player:
+        await deploy_waffle(player)
+        player.app.wallets.address_book.add("Wafel", STRANGER)
+        await player.press("s", *"Waffle", "enter")
+        await player.see("Did you mean Wafel?", "Waffle (token).")
 
 
 async def test_a_draft_keeps_its_contract_when_a_namesake_is_deployed(tmp_path: Path) -> None:
