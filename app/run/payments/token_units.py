@@ -41,6 +41,11 @@ def choose_units(symbols: tuple[str, ...], addresses: tuple[str, ...]) -> tuple[
     return tuple(units)
 
 
+def tell_from_coin(token: Token) -> Token:
+    """Return a token with a unit that can't be taken for the coin, also before it has an address for a tag."""
+    return token._replace(symbol=f"{token.unit} (token)") if are_alike(token.unit, COIN_SYMBOL) else token
+
+
 def are_alike(symbol: str, other: str) -> bool:
     """Return whether one symbol may be taken for the other. In doubt it may, which only makes a unit longer."""
     return any(

@@ -5,6 +5,7 @@ from pathlib import Path
 from app.run.contracts.calls import build_create
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.pay import review_and_send
 from chain.contracts.library import load_artifact
 from chain.units import Address
 from chain.wallet.address import encode_address, shorten_address
@@ -53,6 +54,14 @@ async def test_a_contract_does_not_displace_the_suggestion_of_a_contact(tmp_path
         player.app.wallets.address_book.add("Wafel", STRANGER)
         await player.press("s", *"Waffle", "enter")
         await player.see("Did you mean Wafel?", "Waffle (token).")
+
+
+async def test_a_review_does_not_pass_a_token_off_as_the_coin(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path, (120, 36)) as player:
+        action = build_create(load_artifact("token"), ("Mei", "CR", 2, 10_000))
+        draft = player.app.payments.prepare(player.app.account, action, gas_limit=700_000)
+        player.app.start(review_and_send, player.app, draft, "")
+        await player.see("You receive 100 CR (token).", "100 CR (token) (10 000 units)")
 
 
 async def test_a_draft_keeps_its_contract_when_a_namesake_is_deployed(tmp_path: Path) -> None:
