@@ -143,10 +143,9 @@ class FollowPage(RunScreen):
         is_rewound = self.app.session is self._opened_in and self._opened_in.cursor_us < self._signed_us
         if is_rewound or not self.is_from_start:
             return
-        if self._return_us is None:
-            self._opened_in.go_live()
-        else:
-            self._opened_in.seek(self._return_us)
+        return_us = self._opened_in.end_us if self._return_us is None else self._return_us
+        if return_us != self._opened_in.cursor_us:  # seeking would leave the caption that is on screen
+            self._opened_in.seek(return_us)
 
     # Showing ---------------------------------------------------------------------------------------------------------
 

@@ -15,6 +15,7 @@ from app.run.saves.spectators import Seat, has_spectators
 from app.run.saves.starting import Source, build_session, read_shipped_scenario
 from app.run.session import Session
 from app.terminal.audience import Audience
+from app.terminal.timeline.follow import FollowPage
 from app.terminal.timeline.locations import name_screen
 from app.timeline.locations import Location, put_location, read_location
 from app.timeline.slides import find_slide
@@ -22,7 +23,7 @@ from chain.replay import Bookmark
 from chain.scenario import build
 from chain.units import SECOND
 from tests.helpers.quiet_pilot import get_text, in_menu, wait_until
-from tests.helpers.wallet_player import play
+from tests.helpers.wallet_player import play, play_with_coins
 
 SPECTATOR = """
 import pathlib, sys
@@ -168,3 +169,18 @@ async def test_an_added_caption_follows_the_edited_one_also_in_the_save(tmp_path
         ("N", "", "wallet"),
         ("Third", "Third note", "network"),
     ]
+
+
+async def test_closing_a_followed_payment_stays_on_the_caption(tmp_path):
+    async with play_with_coins(tmp_path, (120, 36)) as player:
+        await player.press(*in_menu("Follow the payment"))
+        page = await player.expect(FollowPage)
+        player.session.is_playing = False
+        player.session.go_live()
+        await player.press(*in_menu("Bookmark"), "C")
+        await player.click("Add another")
+        await player.press("D", "enter")
+        await player.until(lambda: find_slide(player.session).name == "D")
+        await player.press("escape")
+        await player.until(lambda: not page.is_attached)
+        assert find_slide(player.session).name == "D"
