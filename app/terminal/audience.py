@@ -34,6 +34,8 @@ from chain.units import SECOND, TimeUs
 POLL_INTERVAL_S = 0.25
 LATE_S = 5
 """Lag after which this program catches up at full speed."""
+SILENT_S = 5
+"""Time without a line after which the other program no longer counts as playing. It may be suspended, or killed."""
 
 
 class Audience(ChainroomApp):
@@ -53,6 +55,7 @@ class Audience(ChainroomApp):
         self._lesson: Any = None  # the position on the lesson's own screen
         self._standstill: dict[str, Any] | None = None
         """The latest line, if the other program's run stands still there and this one has yet to arrive."""
+        self._heard_s = time.monotonic()
         self._seat = Seat()
         self._interval: Interval | None = None
         """None unless the journal has ended, and the next one has yet to be read."""
@@ -113,6 +116,7 @@ class Audience(ChainroomApp):
 
     def _follow(self, session: Session, line: dict[str, Any]) -> None:
         """Apply a line of the journal: commands, progress, and the other program's view."""
+        self._heard_s = time.monotonic()
         self._commands += msgspec.convert(line["commands"], list[CommandEntry])
         session.simulation.feed(self._commands)
         session.due_us = TimeUs(max(0, line["end_us"] - 1))  # more events may follow in the same microsecond
@@ -171,6 +175,7 @@ class Audience(ChainroomApp):
         """Start following the journal."""
         super().start_clock()
         self.autosave.is_on = False
+        self.app_suspend_signal.subscribe(self, lambda _: self._seat.leave(), immediate=True)
         self.set_interval(POLL_INTERVAL_S, self._poll)
 
     async def on_unmount(self) -> None:
@@ -202,6 +207,9 @@ class Audience(ChainroomApp):
                 self.show_notice(str(error), "warning")
             session.is_playing = False
             return
+        has_caught_up = session.is_live and session.now_us >= (session.due_us or 0)
+        if self.is_for_audience and has_caught_up and time.monotonic() - self._heard_s > SILENT_S:
+            session.is_playing = False
         self._arrive(session)
         self._mirror_lesson()
         if self._lesson is None and not self.slide_show.is_turning:

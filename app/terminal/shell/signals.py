@@ -26,6 +26,7 @@ def follow_signals(app: App[None], leave: Callable[[int], object]) -> None:
             leave(number)
 
     def suspend(_: int) -> None:
+        app.app_suspend_signal.publish(app)  # Textual does so only for ctrl+z
         suspend_process(app)
 
     def resume(_: int) -> None:

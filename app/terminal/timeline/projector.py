@@ -7,9 +7,10 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
+from app.base.entities import Entity
 from app.terminal.timeline.locations import PAGES, can_show, find_selection, get_stage, name_screen, put_account
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.timeline.locations import Location, read_location
+from app.timeline.locations import Location, read_location, write_subject
 from app.timeline.projection import Projection
 from app.timeline.slides import count_reached, list_slides
 
@@ -17,6 +18,7 @@ FOLLOWS: Final = "The projector follows, except for selections and tabs."
 NO_PAGE: Final = "The projector can't show this page."
 NO_DIALOG: Final = "The projector can't show this dialog."
 NO_RESULT: Final = "The projector can't show this experiment or its result."
+NO_NODE: Final = "The projector doesn't follow your choice of node."
 
 MIRRORED: Final = {
     "network": "",
@@ -50,6 +52,9 @@ class Setting(NamedTuple):
 
 SETTINGS: Final = {
     "network": Setting("layout", "The projector shows another layout."),
+    "mempool": Setting("subject", NO_NODE),
+    "analytics": Setting("viewer", NO_NODE),
+    "consensus": Setting("viewer", NO_NODE),
     "tamper": Setting("viewer", "The projector shows another node's copy."),
     "debugger": Setting("row", "The projector shows another step."),
 }
@@ -91,16 +96,19 @@ def _find_page(app: WalletProgram) -> Location:
     slides = list_slides(session)
     begun = slides[: count_reached(session, slides) + session.is_on_way]
     if screen not in PAGES:
-        layouts = (found.layout for found in map(read_location, reversed(begun)) if found.screen == screen)
-        first: str = session.simulation.scenario.view.layout  # type: ignore[attr-defined]  # built from a scenario
-        return Location(screen, layout=next(filter(None, layouts), first))
+        field = SETTINGS[screen].field
+        layout: str = session.simulation.scenario.view.layout  # type: ignore[attr-defined]  # built from a scenario
+        first = Location(screen, write_subject(Entity("node", 0)), layout=layout)
+        shown = (found for found in (*map(read_location, reversed(begun)), first) if found.screen == screen)
+        value = next(getattr(found, field) for found in shown if getattr(found, field) != "")
+        return replace(Location(screen), **{field: value})
     captioned = read_location(begun[-1]) if begun else Location()
     if screen != captioned.screen:
         return Location()
-    if not PAGES[screen].kinds:  # it is about the whole run
-        return Location(screen)
-    page = Location(screen, captioned.subject)
-    if find_selection(app).subject != page.subject or not can_show(app, page):
-        return Location()
+    page = Location(screen)
+    if PAGES[screen].kinds:  # otherwise it is about the whole run
+        page = Location(screen, captioned.subject)
+        if find_selection(app).subject != page.subject or not can_show(app, page):
+            return Location()
     setting = SETTINGS.get(screen)
     return page if setting is None else replace(page, **{setting.field: getattr(captioned, setting.field)})

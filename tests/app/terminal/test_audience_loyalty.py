@@ -77,3 +77,13 @@ async def test_it_does_not_play_past_a_paused_presenter(tmp_path):
         await projector.until(lambda: projector.app._standstill is None)
         projector.session.play_for(5 * SECOND)
         assert projector.session.now_us == presenter.session.now_us
+
+
+async def test_it_says_paused_once_its_program_has_fallen_silent(tmp_path, monkeypatch):
+    monkeypatch.setattr("app.terminal.audience.SILENT_S", 0.3, raising=False)
+    async with play(tmp_path, (80, 24), ("network",)) as presenter, watch(presenter) as projector:
+        presenter.session.is_playing = True
+        await presenter.advance(1)
+        await projector.see("live")
+        monkeypatch.setattr(projector.app, "_read_lines", list)  # as after kill -9
+        await projector.see("paused")

@@ -119,6 +119,20 @@ def test_saves_and_leaves_when_the_window_closes_without_a_signal(open_terminal:
     assert b"mine-block" in (tmp_path / "saves/last.json").read_bytes()
 
 
+def test_a_suspended_projector_does_not_count_as_following(open_terminal: Open) -> None:
+    teacher = open_terminal("play", "classroom")
+    teacher.wait_for("miners at work")
+    teacher.press(" ")
+    projector = open_terminal("watch")
+    projector.wait_for("n00")
+    teacher.wait_for("The projector follows")
+    projector.press("\x1a")  # ctrl+z
+    projector.wait_until(lambda _: os.waitpid(projector.process.pid, os.WUNTRACED | os.WNOHANG)[0] > 0, "did not stop")
+    teacher.wait_until(lambda shown: "The projector" not in shown, "it still follows")
+    projector.process.kill(signal.SIGCONT)
+    teacher.wait_for("The projector follows")
+
+
 def test_only_keys_count_among_the_bytes_from_a_terminal(open_terminal: Open) -> None:
     terminal = open_terminal("play", "classroom")
     terminal.wait_for("miners at work")

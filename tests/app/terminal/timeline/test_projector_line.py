@@ -101,7 +101,7 @@ async def test_an_unknown_screen_warns_and_lessons_follow(tmp_path):
 
 
 async def test_a_change_within_a_mirrored_page_warns_until_it_is_undone(tmp_path):
-    async with play_with_coins(tmp_path, (120, 36), views=("wallet", "analytics")) as presenter:
+    async with play_with_coins(tmp_path, (120, 36), views=("wallet", "mempool", "analytics")) as presenter:
         app = presenter.app
         token = build_create(load_artifact("token"), ("Pizza", "PZZ", 6, 5_000_000))
         creation = app.payments.sign(app.payments.prepare(app.account, token, gas_limit=700_000))
@@ -116,6 +116,9 @@ async def test_a_change_within_a_mirrored_page_warns_until_it_is_undone(tmp_path
             (Location("tamper", block), ["]"], "another node's copy", ["["]),
             (Location("proof", transaction), ["k"], "this experiment", ["k"]),
             (Location("debugger", transaction), ["."], "another step", [","]),
+            (Location("mempool"), ["]"], "choice of node", ["["]),
+            (Location("consensus"), ["]"], "choice of node", []),
+            (Location("analytics"), ["]"], "choice of node", []),
             (Location("analytics"), ["g", "#", SUBMIT_KEY], "your weights", []),
             (Location("wallet"), [*in_menu("Search history"), "x", "enter"], "this search", []),
         )
@@ -130,6 +133,14 @@ async def test_a_change_within_a_mirrored_page_warns_until_it_is_undone(tmp_path
                 if undo:
                     await presenter.press(*undo)
                     await presenter.see(FOLLOWS)
+
+
+async def test_another_nodes_mempool_warns_without_any_caption(tmp_path):
+    async with play(tmp_path, (80, 24), ("network", "mempool")) as presenter, watch(presenter):
+        await presenter.press("4")
+        await presenter.see(FOLLOWS)
+        await presenter.press("]")
+        await presenter.see("choice of node")
 
 
 async def test_a_projector_that_comes_late_has_the_layout_of_an_earlier_caption(tmp_path):
