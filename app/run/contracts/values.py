@@ -148,6 +148,11 @@ def _parse_number(kind: Elementary, text: str, ledger: LedgerParameters) -> int 
     return int(number)
 
 
+def is_unit(word: str) -> bool:
+    """Return whether a word scales a number by itself, as ``CR`` and ``days`` do, whatever a token is called."""
+    return _UNIT.fullmatch(word) is not None
+
+
 def read_unit(text: str) -> str:
     """Return what follows the digits of a number, in lower case: ``cr``, ``days`` or a token's symbol."""
     return _DIGITS.sub("", text.strip(), count=1).lower()

@@ -45,7 +45,7 @@ from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether
 from app.run.contracts.quantities import Counted, Quantity, find_counted
 from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp
 from app.run.contracts.token_amounts import read_token_amount
-from app.run.contracts.values import join_fields, parse_payment, parse_value, write_value
+from app.run.contracts.values import is_unit, join_fields, parse_payment, parse_value, write_value
 from app.run.engine_thread import run_in_turns
 from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.payments.tokens import Token, get_token, list_tokens
@@ -232,11 +232,15 @@ class ContractDesk(ContractForm):
 
     def _read_tokens(self, field: Parameter, text: str, counted: Token | None) -> int | None:
         """Return the units in an amount of a token, such as ``2.5 PZZ``. Raises ChainroomError."""
-        world = self.app.world
-        at_us = self.app.run_shown.cursor_us
-        own = None if self._contract is None else get_token(world, self._contract, at_us)
+        own = self._get_own_token()
         is_own_amount = own is not None and is_amount(field)  # as in ``approve``, where another symbol is a mistake
-        return read_token_amount(text, counted or own, () if is_own_amount else list_tokens(world, at_us))
+        others = () if is_own_amount else list_tokens(self.app.world, self.app.run_shown.cursor_us)
+        return read_token_amount(text, counted or own, others)
+
+    def _get_own_token(self) -> Token | None:
+        """Return the called contract as a token, if it is one."""
+        at_us = self.app.run_shown.cursor_us
+        return None if self._contract is None else get_token(self.app.world, self._contract, at_us)
 
     def pick_address(self, field: Input, *, is_list: bool) -> None:
         def take(key: str | None) -> None:
@@ -331,6 +335,9 @@ class ContractDesk(ContractForm):
         in_ether = is_in_ether(self.app.ledger)
         if is_amount(parameter) and self._artifact is not None and counts_coins(self._artifact.abi):
             return "write 5 ether, not 5" if in_ether else "write 5 CR, not 5"
+        token = self._get_own_token() if is_amount(parameter) else None
+        if token and token.decimal_count and token.symbol.isalpha() and not is_unit(token.symbol):
+            return f"write 5 {token.symbol}, not 5"
         time_hint = find_time_hint(parameter.name, self._now_s) if _is_number(parameter) else ""
         if not time_hint and in_ether and str(parameter.type) == "uint256":
             return "1000, 1.5 ether or 7 days"

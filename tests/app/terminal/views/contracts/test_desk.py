@@ -199,6 +199,7 @@ async def test_a_transfer_takes_the_tokens_unit_and_estimates_the_fee_from_the_g
         person.view.show_panel("use")
         await person.choose("transfer")
         assert "PZZ has only 2 decimal places" in await person.press("try", "address(99)", "2.555 PZZ")
+        assert "write 5 PZZ, not 5" in [field.placeholder for field in person.app.screen.query("Input")]
         answer = await person.press("try", "address(99)", "2.5 PZZ")
         assert "2.5 PZZ (250 units)" in answer
         gas = int(re.sub(r"\D", "", re.search("succeed with (.+?) gas", answer)[1]))
