@@ -136,10 +136,13 @@ class ContractForm(Vertical):
 
     def show(self, functions: tuple[Function, ...], subject: object = None) -> None:
         """Show a contract's functions. The input is kept if they are the same as before; the answer is not."""
-        if (subject,) != self._about:
+        is_other_subject = (subject,) != self._about
+        if is_other_subject:
             self._about = (subject,)
             self.answer("")
         if len(functions) == len(self.functions) and all(map(is_, functions, self.functions)):
+            if is_other_subject:
+                self._renew_hints()
             return
         self._keep()
         self.functions = functions
@@ -191,12 +194,12 @@ class ContractForm(Vertical):
         typed = self._typed.get(function, ())
         fields = list_fields(function)
         rows = list[Widget]()
-        for index, parameter in enumerate(fields):
+        for index, (parameter, hint) in enumerate(zip(fields, self._list_hints(function), strict=True)):
             quantity = self.find_quantity(function, index)
             row = _build_row(
                 parameter.name or f"argument {index + 1}",
                 name_type(parameter.type),
-                self.get_hint(parameter) if quantity is None else EXAMPLES[quantity.measure],
+                hint,
                 typed[index] if index < len(typed) else "",
                 has_list=takes_address(parameter.type),
             )
@@ -223,6 +226,20 @@ class ContractForm(Vertical):
         self.query_one("#form-try").display = self.query_one("#form-send").display = not function.reads_only
         self.answer("")
         self.show_hindrance()
+
+    def _list_hints(self, function: Function) -> list[str]:
+        """Return the placeholders for a function's arguments."""
+        hints = []
+        for index, parameter in enumerate(list_fields(function)):
+            quantity = self.find_quantity(function, index)
+            hints.append(self.get_hint(parameter) if quantity is None else EXAMPLES[quantity.measure])
+        return hints
+
+    def _renew_hints(self) -> None:
+        """Contracts with the same functions share the fields, but a hint may name one token's symbol."""
+        if self._chosen is not None:
+            for field, hint in zip(self._get_inputs(), self._list_hints(self._chosen), strict=False):
+                field.placeholder = hint
 
     def on_descendant_focus(self, event: events.DescendantFocus) -> None:
         """Keep in view what the focused field counts, which is on the line below it."""
