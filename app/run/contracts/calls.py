@@ -22,7 +22,7 @@ from app.run.contracts.shortfalls import find_shortfall
 from app.run.contracts.times import advise_on_time, postpone
 from app.run.contracts.values import format_value
 from app.run.payments.signing import SPARE_PERCENT, open_state
-from app.run.payments.token_units import tell_from_coin
+from app.run.payments.token_units import distinguish_from_coin
 from app.run.payments.tokens import get_token, read_token
 from chain.contracts.abi import SELECTOR_BYTES, Abi, Function, Parameter, encode_arguments
 from chain.contracts.abi_types import Elementary
@@ -167,7 +167,7 @@ def describe_call(
             rows.append(CallRow(label, units.write_argument(quantity, value), is_converted))
         elif is_amount(parameter) and token is not None and token.decimals:
             is_unlimited = function.name == "approve" and token.is_unlimited(value)
-            text = f"unlimited ({value:.3g} units)" if is_unlimited else tell_from_coin(token).format(value)
+            text = f"unlimited ({value:.3g} units)" if is_unlimited else distinguish_from_coin(token).format(value)
             rows.append(CallRow(label, text, is_converted=True))
         elif is_amount(parameter) and has_coins:
             text = f"{format_coins(value, world.setup.ledger)}, if it means coins ({format_count(value)} units)"

@@ -18,7 +18,7 @@ from app.run.contracts.shortfalls import find_shortfall
 from app.run.payments.effects import Effects, Flow
 from app.run.payments.signing_warnings import Preview, find_acquaintances, find_warnings
 from app.run.payments.token_approvals import NOBODY, read_approval
-from app.run.payments.token_units import tell_from_coin
+from app.run.payments.token_units import distinguish_from_coin
 from app.run.payments.tokens import Token, TokenReader
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
@@ -161,7 +161,7 @@ def _iter_token_flows(
         source, receiver, amount, _, item = movement
         if (source == owner) == (receiver == owner):
             continue
-        token = tell_from_coin(after.read_token(log.address))
+        token = distinguish_from_coin(after.read_token(log.address))
         is_item = item is not None
         what = f"{token.format_whole(amount)} {token.unit}"
         if is_item:
@@ -169,7 +169,7 @@ def _iter_token_flows(
         logged[log.address] += -amount if source == owner else amount
         yield Flow(what, source == owner, None if receiver in (owner, NOBODY) else receiver, is_item=is_item)
     for contract in list(dict.fromkeys(contracts))[:MAX_QUERIED_TOKENS]:
-        token = tell_from_coin(after.read_token(contract))
+        token = distinguish_from_coin(after.read_token(contract))
         old, new = (reader.read_number(contract, "balanceOf(address)", owner) or 0 for reader in (before, after))
         if token.title and (rest := new - old - logged[contract]):
             yield Flow(f"{token.format_whole(abs(rest))} {token.unit}", is_outgoing=rest < 0)

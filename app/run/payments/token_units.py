@@ -41,7 +41,7 @@ def choose_units(symbols: tuple[str, ...], addresses: tuple[str, ...]) -> tuple[
     return tuple(units)
 
 
-def tell_from_coin(token: Token) -> Token:
+def distinguish_from_coin(token: Token) -> Token:
     """Return a token with a unit that can't be taken for the coin, also before it has an address for a tag."""
     return token._replace(symbol=f"{token.unit} (token)") if are_alike(token.unit, COIN_SYMBOL) else token
 
