@@ -113,6 +113,10 @@ class ParameterForm(Form):
         """Follow the window's size."""
         self.call_after_refresh(self._keep_focus_in_view)
 
+    def watch_virtual_size(self) -> None:
+        """Follow the foot's height, which the help and the message change."""
+        self.call_after_refresh(self._keep_focus_in_view)
+
     def watch_scroll_y(self, old_value: float, new_value: float) -> None:
         """Follow the scrolling."""
         super().watch_scroll_y(old_value, new_value)

@@ -268,3 +268,15 @@ async def test_for_touch_the_fields_are_apart_and_the_hidden_ones_counted(
         assert all(below.control.region.y > above.control.region.bottom for above, below in pairwise(fields))
         hidden = [field for field in fields if f"│  {field.label}  " not in app.get_text()]
         assert f"↓ {len(hidden)} more" in app.get_text()
+
+
+async def test_a_message_below_the_fields_does_not_cover_the_focused_one(start_still: Any) -> None:
+    async with start_still((80, 24), 5) as (app, pilot):
+        await app.push_screen(NewRunScreen("snowman"))
+        form = app.screen.form
+        last = form.fields[-1]
+        await pilot.press(*["down"] * (len(form.query(ParameterField)) - 1))
+        await app.wait_until(lambda: f"│  {last.label}  " in app.get_text())
+        form.show_message("A warning that takes several rows. " * 5)
+        await app.wait_until(lambda: "A warning" in app.get_text())
+        await app.wait_until(lambda: f"│  {last.label}  " in app.get_text())
