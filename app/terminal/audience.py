@@ -207,13 +207,20 @@ class Audience(ChainroomApp):
                 self.show_notice(str(error), "warning")
             session.is_playing = False
             return
-        has_caught_up = session.is_live and session.now_us >= (session.due_us or 0)
-        if self.is_for_audience and has_caught_up and time.monotonic() - self._heard_s > SILENT_S:
-            session.is_playing = False
+        if self.is_for_audience:
+            self._pause_after_silence(session)
         self._arrive(session)
         self._mirror_lesson()
         if self._lesson is None and not self.slide_show.is_turning:
             self._mirror_page()
+
+    def _pause_after_silence(self, session: Session) -> None:
+        """Stop playing if there is nothing left to play, and the other program no longer writes."""
+        if session.bookmarks.slide is not None:  # it has nothing to write while a caption is read
+            self._heard_s = time.monotonic()
+        has_caught_up = session.is_live and session.now_us >= (session.due_us or 0)
+        if has_caught_up and time.monotonic() - self._heard_s > SILENT_S:
+            session.is_playing = False
 
     def _mirror_page(self) -> None:
         """Go to the presenter's view, or to the page of their caption. Whoever uses this keyboard may open others."""
