@@ -229,8 +229,11 @@ class ChainroomApp(NavigableProgram):
             return False
         projection = None
         if self._is_projected:
+            from app.terminal.timeline.locations import is_stage_ready
             from app.terminal.timeline.projector import build_projection
 
+            if not is_stage_ready(self):
+                return False
             projection = build_projection(self)
         is_new = projection != self.autosave.projection
         self.autosave.projection = projection
@@ -239,10 +242,12 @@ class ChainroomApp(NavigableProgram):
     def _show_projector(self) -> None:
         """Say whether the second screen shows the same as this one, if there is one."""
         if self._is_projected and self.is_running and self.life_cycle.phase is Phase.READY:
+            from app.terminal.timeline.locations import is_stage_ready
             from app.terminal.timeline.projector import FOLLOWS, describe_projector
 
-            text = describe_projector(self)
-            show_top_line(self, text, is_warning=text is not FOLLOWS)
+            if is_stage_ready(self):
+                text = describe_projector(self)
+                show_top_line(self, text, is_warning=text is not FOLLOWS)
 
     def _prepare_pages(self, step: int = 0) -> None:
         """Prepare the pages that are slow to open, one step in each pause of the user."""

@@ -20,7 +20,7 @@ from app.terminal.shell.panels import Choosing
 from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.widgets.phase import Phase
+from app.terminal.widgets.phase import Phase, Phased
 from app.timeline.locations import Location, read_account, read_subject, write_subject
 from chain.wallet.address import ADDRESS_BYTES
 
@@ -93,6 +93,12 @@ def get_stage(app: WalletProgram) -> Widget | None:
     return app.get_view() if top is app.screen_stack[0] else top
 
 
+def is_stage_ready(app: WalletProgram) -> bool:
+    """Return whether the page or view has its widgets, so that it can be asked what they show."""
+    stage = get_stage(app)
+    return not isinstance(stage, Phased) or stage.is_ready
+
+
 def name_screen(app: WalletProgram) -> str:
     """Return the name of the view or page that the user sees; empty if a caption can't be shown there."""
     top = _get_top(app)
@@ -121,10 +127,12 @@ def put_account(location: Location, account: WalletAccount) -> Location:
 def find_selection(app: WalletProgram) -> Location:
     """Return the screen that the user sees, and what is selected there."""
     screen = name_screen(app)
+    if not screen or not is_stage_ready(app):
+        return Location(screen)
     stage = get_stage(app)
-    if screen and isinstance(stage, Choosing):
+    if isinstance(stage, Choosing):
         return replace(stage.get_location(), screen=screen)
-    if screen and PAGES[screen].kinds and isinstance(stage, RunScreen):
+    if PAGES[screen].kinds and isinstance(stage, RunScreen):
         return Location(screen, write_subject(stage.get_focused_entity()))
     return Location(screen)
 

@@ -16,12 +16,15 @@ from app.run.saves.starting import Source, build_session, read_shipped_scenario
 from app.run.session import Session
 from app.terminal.audience import Audience
 from app.terminal.timeline.follow import FollowPage
-from app.terminal.timeline.locations import name_screen
+from app.terminal.timeline.locations import find_selection, name_screen, show_location
+from app.terminal.views.network.node import NodePage
+from app.terminal.views.network.permissions import AccessPage
 from app.timeline.locations import Location, put_location, read_location
 from app.timeline.slides import find_slide
 from chain.replay import Bookmark
 from chain.scenario import build
 from chain.units import SECOND
+from tests.helpers.projector import add_caption, watch
 from tests.helpers.quiet_pilot import get_text, in_menu, wait_until
 from tests.helpers.wallet_player import play, play_with_coins
 
@@ -184,3 +187,18 @@ async def test_closing_a_followed_payment_stays_on_the_caption(tmp_path):
         await player.press("escape")
         await player.until(lambda: not page.is_attached)
         assert find_slide(player.session).name == "D"
+
+
+@pytest.mark.parametrize("page", [Location("access"), Location("node", "node 1")], ids=lambda page: page.screen)
+async def test_a_page_that_is_still_opening_changes_nothing_for_the_projector(tmp_path, page):
+    async with play(tmp_path, (120, 36), ("network",)) as presenter, watch(presenter):
+        app = presenter.app
+        await show_location(app, page)
+        await add_caption(presenter)
+        await presenter.until(lambda: app.autosave.projection.page == page)
+        app.pop_screen()
+        app.push_screen(NodePage(1) if page.subject else AccessPage())
+        assert find_selection(app) == Location(page.screen)
+        app._project()  # as its timer may do now
+        assert app.autosave.projection.page == page
+        await presenter.until(lambda: app.screen.is_ready)
