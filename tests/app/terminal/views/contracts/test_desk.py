@@ -181,28 +181,36 @@ def test_an_amount_without_a_unit_is_reviewed_in_coins():
     assert rows["  amount"] == "0.000000005 CR, if it means coins (5 units)"
 
 
-async def test_a_transfer_takes_the_tokens_unit_and_estimates_the_fee_from_the_gas_used(start_still):
-    async with start_still(scenario="token-launch", seconds=30) as (app, pilot):
-        person = Person(app, pilot)
-        await person.make_wallet(100 * COIN)
-        await pilot.press("5")
-        await person.settle()
-        payments = app.payments
-        creation = build_create(ContractLibrary().get("token"), ("Pizza", "PZZ", 2, 1000))
+async def open_transfer_of_own_tokens(person, *names):
+    """Deploy a token for each name and symbol, and open the last one's form. Return the last creation."""
+    app = person.app
+    payments = app.payments
+    await person.make_wallet(100 * COIN)
+    await person.pilot.press("5")
+    await person.settle()
+    for name, symbol in names:
+        creation = build_create(ContractLibrary().get("token"), (name, symbol, 2, 1000))
         payments.submit(payments.sign(payments.prepare(app.account, creation, gas_limit=700_000)))
         app.session.simulation.run_until(TimeUs(app.session.now_us + 60 * SECOND))
         app.session.go_live()
-        await person.settle()
-        deployed = person.view.query_one("#contracts-deployed", VirtualTable)
-        deployed.choose(deployed.count - 1)
-        await person.settle()
-        person.view.show_panel("use")
-        await person.choose("transfer")
+    await person.settle()
+    deployed = person.view.query_one("#contracts-deployed", VirtualTable)
+    deployed.choose(deployed.count - 1)
+    await person.settle()
+    person.view.show_panel("use")
+    await person.choose("transfer")
+    return creation
+
+
+async def test_a_transfer_takes_the_tokens_unit_and_estimates_the_fee_from_the_gas_used(start_still):
+    async with start_still(scenario="token-launch", seconds=30) as (app, pilot):
+        person = Person(app, pilot)
+        creation = await open_transfer_of_own_tokens(person, ("Pizza", "PZZ"))
         assert "PZZ has only 2 decimal places" in await person.press("try", "address(99)", "2.555 PZZ")
         answer = await person.press("try", "address(99)", "2.5 PZZ")
         assert "2.5 PZZ (250 units)" in answer
         gas = int(re.sub(r"\D", "", re.search("succeed with (.+?) gas", answer)[1]))
-        fee = payments.get_fees(app.account, creation, gas)[1].fee
+        fee = app.payments.get_fees(app.account, creation, gas)[1].fee
         assert f"fee about {format_coins(fee, app.ledger)}," in answer
 
 
@@ -210,22 +218,9 @@ async def test_each_tokens_form_suggests_its_own_symbol(start_still):
     """Tokens with the same code share one form, which stays open while the selection moves."""
     async with start_still(scenario="token-launch", seconds=30) as (app, pilot):
         person = Person(app, pilot)
-        await person.make_wallet(100 * COIN)
-        await pilot.press("5")
-        await person.settle()
-        payments = app.payments
-        for name, symbol in (("Pizza", "PZZ"), ("Waffle", "WAF")):
-            creation = build_create(ContractLibrary().get("token"), (name, symbol, 2, 1000))
-            payments.submit(payments.sign(payments.prepare(app.account, creation, gas_limit=700_000)))
-            app.session.simulation.run_until(TimeUs(app.session.now_us + 60 * SECOND))
-            app.session.go_live()
-        await person.settle()
+        await open_transfer_of_own_tokens(person, ("Pizza", "PZZ"), ("Waffle", "WAF"))
+        assert "write 5 WAF, not 5" in app.get_text()
         deployed = person.view.query_one("#contracts-deployed", VirtualTable)
         deployed.choose(deployed.count - 2)
         await person.settle()
-        person.view.show_panel("use")
-        await person.choose("transfer")
         assert "write 5 PZZ, not 5" in app.get_text()
-        deployed.choose(deployed.count - 1)
-        await person.settle()
-        assert "write 5 WAF, not 5" in app.get_text()
