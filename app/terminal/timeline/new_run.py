@@ -11,7 +11,7 @@ from typing import Final
 
 from msgspec.structs import replace
 from textual import on
-from textual.widgets import Input, Select
+from textual.widgets import Input, Select, Static
 
 from app.run.new_run import RunParameter, build_scenario, list_parameters, read_seed, set_protocol, warn_of_memory
 from app.run.payments.payment import FAUCET_AMOUNT
@@ -69,7 +69,7 @@ class NewRunScreen(Dialog):
         for is_own, parameters in groupby(list_parameters(scenario), lambda found: found.key.startswith("consensus.")):
             rows.append(Heading(presentation.title if is_own else "Network"))
             rows += [_build_field(scenario, parameter, self._entered) for parameter in parameters]
-        lead = find_description(scenario) or scenario.title
+        lead = _describe(scenario)
         return ParameterForm("New run", lead, rows, button="Begin", act=self._begin_run, key="ctrl+s", width=WIDTH)
 
     @on(Select.Changed, "#scenario, #protocol")
@@ -115,9 +115,11 @@ class NewRunScreen(Dialog):
 
     @on(Input.Changed)
     def on_typed(self) -> None:
-        """Warn of runs that need very much memory."""
+        """Keep the description true, and warn of runs that need very much memory."""
         with suppress(ChainroomError):  # the form shows it
-            self.form.show_message(warn_of_memory(self._read_scenario(self.form.read())))
+            scenario = self._read_scenario(self.form.read())
+            self.form.query_one(".lead", Static).update(_describe(scenario))
+            self.form.show_message(warn_of_memory(scenario))
 
     def _read_scenario(self, values: Values) -> Scenario:
         typed = {
@@ -136,6 +138,10 @@ class NewRunScreen(Dialog):
         if account is None or not self.app.payments.compute_account(account.address).balance.spendable:
             return ()
         return (RequestCoins(0, account.address, FAUCET_AMOUNT * scenario.ledger.gwei),)
+
+
+def _describe(scenario: Scenario) -> str:
+    return find_description(scenario) or scenario.title
 
 
 def _replace_protocol(scenario: Scenario, protocol: str) -> Scenario:

@@ -280,3 +280,13 @@ async def test_a_message_below_the_fields_does_not_cover_the_focused_one(start_s
         form.show_message("A warning that takes several rows. " * 5)
         await app.wait_until(lambda: "A warning" in app.get_text())
         await app.wait_until(lambda: f"│  {last.label}  " in app.get_text())
+
+
+async def test_the_description_goes_while_it_does_not_fit_the_fields(start_still: Any) -> None:
+    async with start_still((80, 24), 5, "classroom") as (app, pilot):
+        await pilot.press("N")
+        await app.wait_until(lambda: "Twelve miners" in app.get_text())
+        get_control(app, "network.nodes").value = "20"
+        await app.wait_until(lambda: "Twelve miners" not in app.get_text())
+        get_control(app, "network.nodes").value = "12"
+        await app.wait_until(lambda: "Twelve miners" in app.get_text())
