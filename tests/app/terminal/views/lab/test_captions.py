@@ -48,7 +48,7 @@ async def test_a_comparison_applies_faults_and_names_what_it_cannot_judge(start_
         app.submit(c.StopNode(2))
         app.session.seek(SECOND)
         text = await compare(app, pilot, "2m")
-        assert "Tendermint · The chain has halted" in app.get_text()
+        await app.wait_until(lambda: "Tendermint · The chain has halted" in app.get_text())
         assert "Applied from your run: “partition half” at 00:00:20." in text
         assert "Left out: the “censoring” attack by n01 at 00:00:20." in text
         assert "Too late to judge fully: “partition half”" in text
