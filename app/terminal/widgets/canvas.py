@@ -20,7 +20,6 @@ from textual.strip import Strip
 from textual.widget import Widget
 
 from app.base.glyphs import to_ascii
-from app.terminal.widgets.internals import get_dirty_lines, has_cached_lines
 from app.terminal.widgets.keys import Offer
 from app.terminal.widgets.pens import PEN, build_pens
 from app.terminal.widgets.run_memory import OfRun
@@ -129,40 +128,21 @@ class PaintedWidget(Widget):
     pens = [Style.null()] * len(PEN)
     """Styles by pen number, from the last paint. A click can come before the first one."""
     _pen_key: Any = None
-    _lines: list[Strip] | None = None
-    """All lines with their edges, as last painted."""
 
     def __init__(self, *, empty: str | None = None, **options: Any) -> None:
         super().__init__(**options)
         self.empty = self.empty if empty is None else empty
 
     def render_lines(self, crop: Region) -> list[Strip]:
-        """Render changed rows between their old edges. Textual would compute edges, effects and filters again."""
-        edge = self.gutter.top
-        lines = self._lines
-        is_whole = crop == self.outer_size.region
-        if not (has_cached_lines(self) and lines and is_whole and edge <= 1 and self.gutter == (edge,) * 4):
-            self._choose_pens()  # a change of style empties the cache
-            lines = super().render_lines(crop)
-            self._lines = lines if is_whole else None
-            return lines
-        dirty_lines = get_dirty_lines(self)
-        for y in dirty_lines.intersection(range(edge, crop.height - edge)):
-            line = self.render_line(y - edge).adjust_cell_length(crop.width - 2 * edge, self.pens[0])
-            old = list(lines[y]) if edge else []
-            lines[y] = Strip([*old[:1], *line, *old[-1:]], crop.width)
-        dirty_lines.clear()
-        return lines
+        """Choose the pens for the current style, then let Textual paint."""
+        self._choose_pens()
+        return super().render_lines(crop)
 
     def _choose_pens(self) -> None:
         key = (self.app.theme_variables, self.background_colors[1], self.text_style)
         if key != self._pen_key:
             self._pen_key = key
-            pens = build_pens(tuple(key[0].items()), *key[1:], has_colour=not self.app.no_color)
-            samples = [Segment("", pen) for pen in pens]
-            for line_filter in self.get_line_filters():
-                samples = line_filter.apply(samples, key[1])
-            self.pens = [sample.style or Style.null() for sample in samples]
+            self.pens = build_pens(tuple(key[0].items()), *key[1:], has_colour=not self.app.no_color)
 
     def notify_style_update(self) -> None:
         """Repaint after a change of theme."""

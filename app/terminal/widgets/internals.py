@@ -126,16 +126,6 @@ class FocusedLast(Vertical):
 # Painting -------------------------------------------------------------------------------------------------------------
 
 
-def has_cached_lines(widget: Widget) -> bool:
-    """Return whether Textual still has a widget's painted lines. A change of style discards them."""
-    return bool(widget._styles_cache._cache)
-
-
-def get_dirty_lines(widget: Widget) -> set[int]:
-    """Return Textual's own set of the lines to repaint. A caller that repaints them clears it."""
-    return widget._styles_cache._dirty_lines
-
-
 def get_colour_system(console: Console) -> ColorSystem:
     """Return the colour system in which a console writes."""
     return console._color_system or ColorSystem.TRUECOLOR
@@ -163,18 +153,22 @@ class AreaCompositor(Compositor):
             self._areas = ()
 
     def _get_renders(self, crop: Region | None = None) -> Iterable[tuple[Region, Region, list[Strip]]]:
+        if not crop:
+            return super()._get_renders(crop)
         shown = self.visible_widgets
-        if crop:
-            self._visible_widgets = {}
-            areas = self._areas or (crop,)
-            for widget, (region, clip) in shown.items():  # from front to back
-                seen = region.intersection(clip)
-                if any(map(seen.overlaps, areas)):
-                    self._visible_widgets[widget] = region, clip
-                    areas = tuple(area for area in areas if not seen.contains_region(area))
-        renders = list(super()._get_renders(crop))
-        self._visible_widgets = shown
-        return renders
+        changed = {}
+        areas = self._areas or (crop,)
+        for widget, (region, clip) in shown.items():  # from front to back
+            seen = region.intersection(clip)
+            if any(map(seen.overlaps, areas)):
+                changed[widget] = region, clip
+                areas = tuple(area for area in areas if not seen.contains_region(area))
+        self._visible_widgets = changed
+        try:
+            return list(super()._get_renders(crop))
+        finally:
+            if self._visible_widgets is changed:  # otherwise Textual has discarded or renewed it meanwhile
+                self._visible_widgets = shown
 
 
 class BaseScreen(Screen[None]):
@@ -226,8 +220,10 @@ class BaseApp(App[None]):
             self._sync_available = False
         elif renderable is not None:
             self.forget_output()
-        super()._display(screen, renderable)
-        self._sync_available = is_synced
+        try:
+            super()._display(screen, renderable)
+        finally:
+            self._sync_available = is_synced
 
     def _refresh_notifications(self) -> None:
         """Remove a withdrawn notification with its holder. Textual would leave that, as a blank row."""
@@ -323,4 +319,5 @@ def resume_terminal(app: App[Any]) -> None:
         return
     if not getattr(driver, "_must_signal_resume", False):  # it was stopped without notice
         driver.suspend_application_mode()
+        driver._must_signal_resume = True  # type: ignore[attr-defined]  # that signal repaints the screen
     driver.resume_application_mode()

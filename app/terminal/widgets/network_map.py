@@ -58,6 +58,7 @@ class NetworkMap(PaintedWidget, can_focus=True):
     canvas = Canvas(0, 0)
     """The top layer: nodes, names and marks on cut links."""
     _glyphs_are_old = True
+    _frame_is_old = True
 
     @dataclass
     class NodeFocused(Message):
@@ -92,12 +93,13 @@ class NetworkMap(PaintedWidget, can_focus=True):
     def _paint_changes(self, *, legend: bool = False) -> None:
         """Draw the next frame and repaint the rows that differ from the last one."""
         if not self.is_mounted or not self.size or self._picture is None or self._picture.size != self.size:
+            self._frame_is_old = True
             self.refresh()
             return
         old = self._frame
         old_glyphs = self.canvas
-        new = self._draw_frame()
-        self._frame = new
+        self._draw_frame()
+        new = self._frame
         if self._glyphs_are_old:
             self._draw_glyphs()
         glyphs = self.canvas
@@ -118,15 +120,16 @@ class NetworkMap(PaintedWidget, can_focus=True):
         if self._picture is None or self._picture.size != self.size or self._picture.layout != self.node_layout:
             self._picture = MapPicture(self.view, self.size, self.node_layout)
             self._still = None
-            self._frame = self._draw_frame()
+            self._draw_frame()
             self._draw_glyphs()
         return self._picture
 
-    def _draw_frame(self) -> BrailleCanvas:
+    def _draw_frame(self) -> None:
         assert self._picture
         if self._still is None:
             self._still = self._picture.draw_still(self.view, {self.chosen, self.hovered})
-        return self._picture.draw_moving(self.view, self._still)
+        self._frame = self._picture.draw_moving(self.view, self._still)
+        self._frame_is_old = False
 
     def _draw_glyphs(self) -> None:
         assert self._picture
@@ -158,6 +161,8 @@ class NetworkMap(PaintedWidget, can_focus=True):
     def render_lines(self, crop: Region) -> list[Strip]:
         """Draw the layers that are old."""
         self._get_picture()
+        if self._frame_is_old:
+            self._draw_frame()
         if self._glyphs_are_old:
             self._draw_glyphs()
         return super().render_lines(crop)

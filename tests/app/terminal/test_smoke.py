@@ -47,8 +47,11 @@ def test_starts_resizes_and_restores_the_terminal(open_terminal: Open) -> None:
     terminal.resize(80, 24)
     terminal.wait_until(lambda shown: "miners at work" in shown and "What it saw" not in shown, "did not fold")
     is_stopped = os.WUNTRACED | os.WNOHANG
-    for suspend in (lambda: terminal.process.kill(signal.SIGTSTP), lambda: terminal.press("\x1a")):  # ctrl+z
-        suspend()
+    for number in (signal.SIGTSTP, signal.SIGSTOP, None):
+        if number is None:
+            terminal.press("\x1a")  # ctrl+z
+        else:
+            terminal.process.kill(number)
         terminal.wait_until(lambda _: os.waitpid(terminal.process.pid, is_stopped)[0] > 0, "did not stop")
         terminal.screen.reset()
         terminal.process.kill(signal.SIGCONT)

@@ -14,6 +14,7 @@ from rich.console import Console
 from textual.app import App
 from textual.content import Content
 from textual.dom import DOMNode
+from textual.geometry import Region
 from textual.screen import Screen
 from textual.widget import Widget
 from textual.widgets import Button, Checkbox, Input, OptionList, RadioButton, Static
@@ -188,10 +189,27 @@ async def test_reads_the_title_and_the_painted_lines_of_a_widget(monkeypatch: py
         await pilot.pause()
         assert internals.get_border_title(label) == "[i]title"
         assert internals.render_screen(label.screen)[0].text.strip() == "[b]memo"
-        assert internals.has_cached_lines(label)
-        assert internals.get_dirty_lines(label) == set()
-        label.refresh(label.size.region)
-        assert internals.get_dirty_lines(label) == {0}
+
+
+async def test_a_failed_paint_leaves_the_compositor_all_its_widgets(start_still, monkeypatch) -> None:
+    async with start_still(views=("network",)) as (app, _):
+        compositor = app.screen._compositor
+        before = dict(compositor.visible_widgets)
+        with monkeypatch.context() as patch:
+            patch.setattr(Widget, "render_lines", lambda *_: 1 / 0)
+            with pytest.raises(ZeroDivisionError):
+                compositor._get_renders(Region(0, 0, 1, 1))
+        assert compositor.visible_widgets == before
+
+
+async def test_a_failed_write_leaves_synchronised_output_on(start_still, monkeypatch) -> None:
+    async with start_still(views=("network",)) as (app, _):
+        app._sync_available = True
+        with monkeypatch.context() as patch:
+            patch.setattr(App, "_display", lambda *_: 1 / 0)
+            with pytest.raises(ZeroDivisionError):
+                app._display(app.screen, internals.ChopsUpdate([], [], []))
+        assert app._sync_available
 
 
 async def test_stopping_a_headless_program_ends_a_worker_before_it_removes_its_widgets(start_still) -> None:
