@@ -76,11 +76,16 @@ class Terminal:
             with suppress(OSError):  # the program may have ended
                 self.process.send(FRAMES_ARE_SUPPORTED)
         self._unpainted += data
-        start = self._unpainted.rfind(FRAME_START)
-        is_in_frame = start > self._unpainted.rfind(FRAME_END)
-        end = start if is_in_frame else len(self._unpainted)
-        self._stream.feed(self._unpainted[:end])
+        end = self._find_unfinished(self._unpainted)
+        self._paint(self._unpainted[:end])
         self._unpainted = self._unpainted[end:]
+
+    def _find_unfinished(self, data: bytes) -> int:
+        start = data.rfind(FRAME_START)
+        return start if start > data.rfind(FRAME_END) else len(data)
+
+    def _paint(self, data: bytes) -> None:
+        self._stream.feed(data)
 
     def wait_for(self, text: str) -> str:
         """Return the screen once it shows a text."""
@@ -98,6 +103,10 @@ class Terminal:
     def press(self, keys: str | bytes) -> None:
         """Type."""
         self.process.send(keys)
+
+    def move_mouse(self, x: int, y: int) -> None:
+        """Move the pointer to a cell, with no button down."""
+        self.press(f"\x1b[<35;{x + 1};{y + 1}M")
 
     def resize(self, columns: int, rows: int) -> None:
         """Change the size of the window."""

@@ -1,7 +1,8 @@
 """What has to hold on a seeded walk through a used program (walker.py), and the sizes of the long walks.
 
-After each action, nothing has been raised, and no widget holds an object of a former run. After an exchange of runs,
-the screens say what they say in a program that has just been started on that run and moment.
+After each action, nothing has been raised, the screen equals one that is painted from empty caches, and no widget holds
+an object of a former run. After an exchange of runs, the screens say what they say in a program that has just been
+started on that run and moment.
 
 A failure prints its seed and actions. ``CHAINROOM_FULL=1`` walks 10 000 actions, under every protocol.
 """
@@ -140,6 +141,7 @@ class Laws:
     async def __call__(self, walker):
         app = walker.app
         assert app.session.failure is None, app.session.failure.error  # the program survives errors of the engine
+        walker.monitor.check()
         is_exchanged = bool(self._worlds) and app.world is not self._worlds[-1]
         if is_exchanged or not self._worlds:
             self._worlds.append(app.world)

@@ -1,14 +1,17 @@
 """A user who has been at work for a while, and now does one meaningful thing after the other, chosen by a seed.
 
-The walker has keys, clicks and the entries of the menu. The clock ticks only when the walker lets it.
+The walker has keys, the mouse and the entries of the menu, and a person's habits: the pointer strays, the window is
+left, and blocks arrive while a menu or a dialog is read. The clock ticks only when the walker lets it.
 """
 
 import asyncio
 from contextlib import AsyncExitStack
 from functools import partial
+from itertools import product
 from random import Random
 
 from textual import events
+from textual.geometry import Offset
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -21,7 +24,8 @@ from app.terminal.timeline.switching import TITLE as REPLAYING
 from app.terminal.widgets.transport_bar import TransportBar
 from chain.scenario import apply_settings
 from chain.wallet.secret import Secret
-from tests.helpers.quiet_pilot import get_text, paint, wait_until
+from tests.helpers.fresh_paint import Monitor
+from tests.helpers.quiet_pilot import USER_TIME, get_text, wait_until
 from tests.helpers.wallet_player import PASSWORD, PHRASE
 
 SMALL = ("network.nodes=6", "traffic.rate_per_s=0.05", "traffic.people=6")
@@ -66,9 +70,19 @@ WEIGHTS = {
     "restart": 1,
     "press_anything": 5,
     "resize": 1,
+    "move_pointer": 4,
+    "turn_wheel": 2,
+    "drag": 2,
+    "leave_window": 1,
+    "read_menu": 3,
+    "read_dialog": 3,
 }
 """The actions, which are methods of the walker, and how often each is chosen."""
 TICK_S = 0.25
+DIALOG_KEYS = ("h", "?", "s", "/", "c", "o", "ctrl+s", "ctrl+p")
+STRAYING = 0.4
+"""Share of the actions after which the pointer moves."""
+LEFT_BUTTON = 1
 
 
 class Walker:
@@ -109,6 +123,7 @@ class Walker:
         self.app = self._still_app(**options)
         self.app.keystore = Keystore(self._home / "wallet.json", cost=CHEAPEST)
         self.app.animation_level = "none"
+        self.monitor = Monitor(self.app)
         self.pilot = await self._program.enter_async_context(self.app.run_test(size=size, notifications=True))
         await self.app.wait_for_run()
         self.app.wallets.unlock(Secret(PASSWORD))
@@ -130,6 +145,8 @@ class Walker:
         self.actions.append(f"{len(self.actions) + 1:4} {action}:")
         await getattr(self, action)()
         await self.settle()
+        if self.luck.random() < STRAYING:
+            await self.move_pointer()
         await self._after_action(self)
 
     # Hands and clock -------------------------------------------------------------------------------------------------
@@ -146,6 +163,22 @@ class Walker:
     async def type(self, text):
         self._note(repr(text))
         await self.pilot.type(text)
+
+    async def report_mouse(self, kind, cells, button=0):
+        """Report an event of the mouse in each of some cells, as a terminal does."""
+        for cell in cells:
+            event = kind(None, *cell, 0, 0, button, False, False, False, *cell)
+            USER_TIME.stamp(event)
+            self.app.post_message(event)
+        await self.pilot.pause()
+        await self._wait_for_work()
+
+    def _choose_trail(self, steps):
+        """Return cells on a straight line between two places."""
+        width, height = self.app.size
+        start, end = (Offset(self.luck.randrange(width), self.luck.randrange(height - 1)) for _ in range(2))
+        self._note(f"{tuple(start)} to {tuple(end)}")
+        return [start.blend(end, step / steps) for step in range(steps + 1)]
 
     async def choose_in_menu(self, command_id):
         """Do what an entry of the menu does. Opening the menu and typing would take most of the walk's time."""
@@ -199,7 +232,6 @@ class Walker:
             self._tick(0)
         await self.pilot.pause()
         await self._wait_for_work()  # a run gets its number once it is computed
-        paint(self.app)
 
     # Actions ---------------------------------------------------------------------------------------------------------
 
@@ -365,6 +397,48 @@ class Walker:
         size = self.luck.choice(SIZES)
         self._note(size)
         await self.pilot.resize_terminal(*size)
+
+    async def move_pointer(self):
+        await self.report_mouse(events.MouseMove, self._choose_trail(6))
+
+    async def sweep_pointer(self):
+        """Pass over every panel."""
+        width, height = self.app.size
+        await self.report_mouse(events.MouseMove, product(range(3, width, 20), range(0, height, 3)))
+
+    async def turn_wheel(self):
+        kind = self.luck.choice((events.MouseScrollDown, events.MouseScrollDown, events.MouseScrollUp))
+        await self.report_mouse(kind, self._choose_trail(1)[:1] * self.luck.randint(1, 5))
+
+    async def drag(self):
+        start, *trail = self._choose_trail(3)
+        await self.report_mouse(events.MouseDown, [start], LEFT_BUTTON)
+        await self.report_mouse(events.MouseMove, trail, LEFT_BUTTON)
+        await self.report_mouse(events.MouseUp, trail[-1:], LEFT_BUTTON)
+
+    async def leave_window(self):
+        self.app.post_message(events.AppBlur())
+        await self.read_slowly()
+        self.app.post_message(events.AppFocus())
+
+    async def read_slowly(self):
+        """Let blocks arrive, and the pointer stray, while whatever is open stays open."""
+        await self.pilot.pause()
+        for step in (self.wait, self.move_pointer, self.wait):
+            await step()
+            await self.settle()
+            self.monitor.check()
+
+    async def read_menu(self):
+        await self.press("f10")
+        await self.read_slowly()
+        await self.press(*["down"] * self.luck.randrange(4), self.luck.choice(("enter", "escape")))
+
+    async def read_dialog(self):
+        await self.close_dialogs()
+        await self.press(self.luck.choice(DIALOG_KEYS))
+        await self.read_slowly()
+        await self.press("escape")
 
 
 def _is_computed(session):

@@ -5,7 +5,6 @@ import os
 import re
 import shutil
 import subprocess
-import time
 from base64 import b64decode
 from contextlib import closing
 from pathlib import Path
@@ -14,12 +13,10 @@ import pytest
 
 from tests.helpers.installing import ROOT, ROUTES, find_packages, install
 from tests.helpers.real_terminal import Terminal
-from tests.helpers.tour_offers import READING_S, find_offer
+from tests.helpers.tour_offers import read_offer, take
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("pseudo-terminals")]
 ENTER = "\r"
-AGAIN_AFTER_S = 3.0
-"""Time after which a press is repeated if the program says that it came too soon."""
 CAPTION = "You paid Omar 5 CR."
 BESIDE_OTHER_MODULES = """
 import chainroom
@@ -35,40 +32,6 @@ def installed(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathF
     if request.param != "wheel" and not os.environ.get("CHAINROOM_FULL"):
         pytest.skip("another build and another tour: set CHAINROOM_FULL=1")
     return install(request.param, tmp_path_factory.mktemp(request.param))
-
-
-def read_offer(terminal: Terminal) -> str:
-    """Return the first offer that stays long enough to be read. The run goes on, and may withdraw one."""
-    offer = ""
-    due_s = 0.0
-
-    def has_stayed(shown: str) -> bool:
-        nonlocal offer, due_s
-        if find_offer(shown) != offer:
-            offer = find_offer(shown)
-            due_s = time.monotonic() + READING_S
-        return bool(offer) and time.monotonic() > due_s
-
-    terminal.wait_until(has_stayed, "no offer came")
-    return offer
-
-
-def take(terminal: Terminal, offer: str) -> None:
-    """Press enter, and wait until the offer is gone. On a busy machine, the guard may ask for the press again."""
-    terminal.press(ENTER)
-    due_s = time.monotonic() + AGAIN_AFTER_S
-    is_refused = False
-
-    def is_taken(shown: str) -> bool:
-        nonlocal due_s, is_refused
-        is_refused = is_refused or "too soon" in shown  # the warning may be gone when the next press is due
-        if find_offer(shown) == offer and is_refused and time.monotonic() > due_s:
-            terminal.press(ENTER)
-            due_s = time.monotonic() + AGAIN_AFTER_S
-            is_refused = False
-        return find_offer(shown) != offer
-
-    terminal.wait_until(is_taken, f"{offer!r} stayed")
 
 
 def take_until(terminal: Terminal, last: str) -> list[str]:
