@@ -17,7 +17,7 @@ import click
 from app.base.storage import texts
 from app.base.storage.atomic import STANDARD_STREAM
 from app.base.storage.errors import MissingFile, StorageError, WeakPassword
-from app.base.storage.passwords import check_password
+from app.base.storage.passwords import check_password, is_same_secret
 from app.cli.base import note
 from chain.wallet.mnemonic import NO_PASSPHRASE
 from chain.wallet.secret import Secret
@@ -92,7 +92,12 @@ def ask(what: str, *, instead: str, is_new: bool = False, is_hidden: bool = True
     """Prompt on the terminal. Without one, raises ClickException with the options to use ``instead``."""
     if not sys.stdin.isatty():
         raise click.ClickException(f"Cannot ask for the {what.lower()} without a terminal. Use {instead}.")
-    return Secret(click.prompt(what, hide_input=is_hidden, confirmation_prompt=is_new, err=True, type=str))
+    prompt = functools.partial(click.prompt, hide_input=is_hidden, err=True, type=str)
+    secret = Secret(prompt(what))
+    while is_new and not is_same_secret(secret, Secret(prompt("Repeat for confirmation"))):
+        click.echo("Error: The two entered values do not match.", err=True)
+        secret = Secret(prompt(what))
+    return secret
 
 
 def ask_lines(what: str, *, instead: str) -> Secret[str]:

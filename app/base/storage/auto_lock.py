@@ -1,5 +1,6 @@
 """The auto-lock: an unlocked wallet forgets its seed after some time without input."""
 
+import time
 from collections.abc import Callable
 from typing import Final, Self
 
@@ -13,20 +14,44 @@ from chain.wallet.secret import Secret
 AUTO_LOCK_S: Final = 15 * 60.0
 
 
+class IdleTimer:
+    """Runs out after some time without input, and then stays so.
+
+    It reads two clocks, since a monotonic one stands still while the computer sleeps, and the date can be set back.
+    """
+
+    def __init__(self, clock: Callable[[], float], limit_s: float) -> None:
+        self.limit_s = limit_s
+        self._clock = clock
+        self._start_s = clock()
+        self._start_unix_s = time.time()
+        self._is_up = False
+
+    @property
+    def is_up(self) -> bool:
+        """Whether the time has run out."""
+        idle_s = max(self._clock() - self._start_s, time.time() - self._start_unix_s)
+        self._is_up |= idle_s >= self.limit_s
+        return self._is_up
+
+    def restart(self) -> None:
+        """Count from now, unless it is too late."""
+        if not self.is_up:
+            self._start_s = self._clock()
+            self._start_unix_s = time.time()
+
+
 class Unlocked:
     """An unlocked wallet. It derives keys until it is locked, its context ends, or it times out."""
 
     def __init__(self, seed: Secret[bytes], clock: Callable[[], float], auto_lock_s: float) -> None:
         self._seed: Secret[bytes] | None = seed
-        self._clock = clock
-        self._auto_lock_s = auto_lock_s
-        self.deadline_s = clock() + auto_lock_s
-        """When it locks itself, according to ``clock``."""
+        self._timer = IdleTimer(clock, auto_lock_s)
 
     @property
     def is_locked(self) -> bool:
         """Whether the wallet is locked. Forgets the seed after the timeout."""
-        if self._clock() >= self.deadline_s:
+        if self._timer.is_up:
             self.lock()
         return self._seed is None
 
@@ -37,13 +62,12 @@ class Unlocked:
     def touch(self) -> None:
         """Reset the auto-lock timer after user activity. Raises WalletLocked."""
         self._get_seed()
-        self.deadline_s = self._clock() + self._auto_lock_s
+        self._timer.restart()
 
     def set_auto_lock(self, auto_lock_s: float) -> None:
         """Change the auto-lock timeout and restart the timer."""
-        if not self.is_locked:
-            self._auto_lock_s = auto_lock_s
-            self.deadline_s = self._clock() + auto_lock_s
+        self._timer.restart()
+        self._timer.limit_s = auto_lock_s
 
     def get_key(self, account: WalletAccount) -> DerivedKey:
         """Return the key of an account.

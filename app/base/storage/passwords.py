@@ -63,3 +63,8 @@ class PasswordMark:
 def encode_password(password: Secret[str]) -> bytes:
     """Encode a password independently of its Unicode composition."""
     return unicodedata.normalize("NFKC", password.reveal()).encode("utf-8", "surrogatepass")
+
+
+def is_same_secret(first: Secret[str], second: Secret[str]) -> bool:
+    """Return whether two spellings of a password, or of a passphrase, open the same wallet."""
+    return encode_password(first) == encode_password(second)

@@ -128,8 +128,8 @@ class CreateWallet(Dialog):
         passphrase = values.get("passphrase", NO_PASSPHRASE)
         account = await run_beside(self._wallets.create, phrase, values["password"], passphrase, values["label"])
         lead = Content.assemble(
-            f"{await _describe_storage()} The wallet is open, and locks itself after "
-            f"{round(self._wallets.keystore.auto_lock_s / 60)} minutes of inactivity. Others on a simulated network "
+            f"{await _describe_storage()} The wallet is open, and locks itself "
+            f"{self._wallets.describe_auto_lock()}. Others on a simulated network "
             "can pay you at this address:\n\n",
             (write_account(account, self.app.ledger), "$accent"),
             "\n\nYou will get 100 simulated coins (CR) to start with. Only practice networks give coins away."

@@ -12,6 +12,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import make_directory
 from app.base.storage.errors import MissingFile, WeakPassword
 from app.base.storage.import_export import propose_path, read_path, read_text
+from app.base.storage.passwords import is_same_secret
 from app.base.storage.wallet_files import WalletSummary, name_twins, name_wallet
 from app.base.text import clean
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog, build_save_dialog
@@ -31,6 +32,7 @@ from chain.errors import ChainroomError, InvalidInput
 from chain.wallet.mnemonic import check_phrase
 from chain.wallet.secret import Secret
 
+IDLE_CHECK_S: Final = 0.25
 DELETE_WORD: Final = "delete"
 OF_LESSON: Final = "This account belongs to the lesson, so only the lesson can sign its transactions."
 
@@ -216,7 +218,7 @@ def change_password(app: WalletProgram) -> None:
 
     @app.wallets.guard
     async def change(values: Values) -> None:
-        if values["new"] != values["again"]:
+        if not is_same_secret(values["new"], values["again"]):
             raise WeakPassword("The new passwords don't match.")
         await run_beside(app.wallets.change_password, values["old"], values["new"])
         app.show_notice("The password has been changed.")
@@ -238,7 +240,10 @@ def set_auto_lock(app: WalletProgram) -> None:
         app.wallets.set_auto_lock(int(values["minutes"]))
         app.show_notice("The auto-lock time has been changed.")
 
-    lead = "Any key press or click restarts the timer. A locked wallet still shows balances."
+    lead = (
+        "Any key press or click restarts the timer, which also counts the time that the computer sleeps. "
+        "A locked wallet still shows balances."
+    )
     field = Field("minutes", "minutes", str(round(app.wallets.keystore.auto_lock_s / 60)))
     app.push_screen(Dialog(Form(title="Auto-lock", lead=lead, fields=[field], button="Set", act=change)))
 
@@ -248,7 +253,9 @@ async def show_paper(app: WalletProgram) -> None:
     need_wallet(app)
     sheet = build_paper(app.wallets.name, app.wallets.get_all())
     lead = "Print this sheet or copy it by hand. Then reveal your recovery phrase and write it on the sheet."
-    dialog = TextDialog("Backup on paper", lead, sheet.reveal(), file_name="wallet-sheet.txt", extra="Reveal the words")
+    dialog = SheetDialog(
+        "Backup on paper", lead, sheet.reveal(), file_name="wallet-sheet.txt", extra="Reveal the words"
+    )
     ask_password = app.wallets.guard(RevealDialog)  # the words must belong to this sheet
     if await app.push_screen_wait(dialog) == "extra":
         app.push_screen(ask_password(app.wallets))
@@ -349,7 +356,28 @@ def _add_name(title: str, wallets: Wallets) -> str:
     return f"{title} · {wallets.name}" if wallets.is_one_of_several else title
 
 
-class RevealDialog(Dialog):
+class BackupDialog(Dialog):
+    """A step of the backup on paper. It closes when the auto-lock's time is up, even if the wallet was locked."""
+
+    app: WalletProgram
+
+    def on_mount(self) -> None:
+        """Start the timer."""
+        self._idle = self.app.wallets.start_timer()
+        self.set_interval(IDLE_CHECK_S, self._close_if_idle)
+
+    def _close_if_idle(self) -> None:
+        app = self.app
+        if self._idle.is_up and self in app.screen_stack:
+            self.dismiss()
+            app.show_notice(f"Backup on paper was closed {app.wallets.describe_auto_lock()}.")
+
+
+class SheetDialog(BackupDialog, TextDialog):
+    """Shows the sheet on which to write the recovery phrase."""
+
+
+class RevealDialog(BackupDialog):
     """Asks for the password, then shows the recovery phrase. Never opened in presenter mode."""
 
     def __init__(self, wallets: Wallets) -> None:

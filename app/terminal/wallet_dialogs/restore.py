@@ -88,6 +88,8 @@ class PhraseFields(Vertical):
         self._nearest: tuple[str, ...] = ()
         self._grown_from: dict[int, int] = {}
         """For each number of fields that typing has led to, the number before."""
+        self._misspelt: tuple[Input, str] | None = None
+        """The field to which the cursor has been sent for a correction, and the word that was in it."""
         self._enter_separates = False
         """Whether the user presses enter between words, so that it need not mean the end of the phrase."""
         self.words = [
@@ -175,7 +177,7 @@ class PhraseFields(Vertical):
             cell.query_one(Label).update(
                 f"✖{index + 1}" if is_wrong else f"{index + 1:>2}"
             )  # colour alone isn't accessible
-            if is_wrong and not field.has_focus:
+            if is_wrong and (not field.has_focus or self._misspelt == (field, field.value)):
                 problem = problem or f"✖ {self._describe_unknown(index + 1, word)}"
             if field.has_focus and word and found != (word,) and not self.app.is_presenting:
                 self._nearest, offer = self._suggest(word, found)
@@ -212,13 +214,16 @@ class PhraseFields(Vertical):
         """Focus the next word, or the button after the last one."""
         if self.screen.focused not in self.words:
             raise SkipAction
-        self.app.action_focus_next()
+        if not self._move_to_end():
+            self.app.action_focus_next()
 
     @on(Input.Submitted)
     def on_entered(self, event: Input.Submitted) -> None:
         """Move to the next word, or check the phrase if this is the last one or none is missing."""
         event.stop()
         self._complete(event.input)
+        if self._move_to_end():
+            return
         if self._shrink():
             self.query_ancestor(Form).main.press()
             return
@@ -239,6 +244,7 @@ class PhraseFields(Vertical):
             self.check()
         except ChainroomError as error:
             form.show_message(f"✖ {explain_mistake(error)}")
+            self._go_to_misspelt()
             return
         if self._enter_separates:  # the beginning of a longer phrase can have a valid checksum, too
             form.show_message(
@@ -246,6 +252,41 @@ class PhraseFields(Vertical):
             )
         else:
             form.main.press()
+
+    def _go_to_misspelt(self) -> None:
+        """Select the first unknown word of a phrase without gaps, so that typing replaces it."""
+        fields = self.words[: self.count]
+        if not all(field.value.strip() for field in fields):
+            return
+        try:
+            check_phrase(" ".join(field.value for field in fields), self.language)
+        except UnknownWord as error:
+            field = fields[error.position - 1]
+            self._misspelt = field, field.value
+            self.screen.set_focus(field)
+            field.select_all()
+        except ChainroomError:
+            return
+
+    def _move_to_end(self) -> bool:
+        """Append what was typed over a misspelt word if it evidently continues a longer phrase. Return whether so."""
+        if self._misspelt is None:
+            return False
+        field, before = self._misspelt
+        self._misspelt = None
+        self._complete(field)
+        typed = unify(field.value)
+        similar = map(unify, find_nearest_words(unify(before), self.language))
+        if field is not self.screen.focused or typed in similar or self.count == MAX_WORDS:
+            return False
+        with suppress(ChainroomError):
+            try:
+                check_phrase(" ".join(word.value for word in self.words[: self.count]), self.language)
+            except WrongChecksum:
+                field.value = before
+                self.append([typed, ""])
+                return True
+        return False
 
     def append(self, words: Sequence[str]) -> None:
         """Enter words after the last one that is filled in, and put the cursor at their end."""
@@ -289,6 +330,10 @@ class PhraseFields(Vertical):
         words = split_words(text)
         if len(words) < 2:
             return False
+        if self._misspelt == (self.words[index], self.words[index].value) and self.count + len(words) <= MAX_WORDS:
+            self._misspelt = None
+            self.append(words)  # the second line of a longer phrase
+            return True
         self.note = " This backup also has a passphrase. Press the button below to enter it." * names_passphrase(text)
         if index == 0 and len(words) in WORD_COUNTS:
             self.query_one("#count", Select).value = self.count = len(words)
@@ -298,7 +343,8 @@ class PhraseFields(Vertical):
                 self.language = error.language
             self.query_one("#language", Select).value = self.language
         self._fill(index, words)
-        self.query_ancestor(Form).main.focus()
+        self.screen.set_focus(self.query_ancestor(Form).main)
+        self._go_to_misspelt()
         return True
 
     def check(self) -> Secret[str]:

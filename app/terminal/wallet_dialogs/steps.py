@@ -13,7 +13,7 @@ from textual.widgets import Static
 from app.base.commands import name_key
 from app.base.storage.accounts import check_label
 from app.base.storage.errors import WeakPassword
-from app.base.storage.passwords import check_password
+from app.base.storage.passwords import check_password, is_same_secret
 from app.terminal.shell.forms import Act, Field, Form, FormButton, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
@@ -131,7 +131,7 @@ def build_password_form(
     """Return a form with the fields ``password`` and ``label``, and optionally ``passphrase``."""
 
     def check_again(values: Values) -> None:
-        if values["password"] != values["again"]:
+        if not is_same_secret(values["password"], values["again"]):
             raise WeakPassword("The passwords don't match.")
 
     def check_passphrase(values: Values) -> None:
@@ -139,7 +139,7 @@ def build_password_form(
             raise Refused("Enter a passphrase, or press the button again to skip it.")
 
     def check_passphrase_again(values: Values) -> None:
-        if values["passphrase"] != values["passphrase-again"]:
+        if not is_same_secret(values["passphrase"], values["passphrase-again"]):
             raise Refused("The passphrases don't match.")
 
     def toggle_passphrase(_: Values) -> None:

@@ -15,9 +15,11 @@ from difflib import get_close_matches
 from functools import partial
 from pathlib import Path
 from typing import Final, ParamSpec, TypeVar
+from weakref import WeakSet
 
+from app.base.formatting import plural
 from app.base.storage.accounts import WalletAccount, check_label
-from app.base.storage.auto_lock import Unlocked
+from app.base.storage.auto_lock import IdleTimer, Unlocked
 from app.base.storage.database import Notice, log_notice
 from app.base.storage.errors import StorageError, WalletLocked
 from app.base.storage.keystore import Keystore, WalletReplaced
@@ -92,6 +94,7 @@ class Wallets:
         self.has_timed_out = False
         """Whether the auto-lock timer locked the wallet."""
         self._unlocked: Unlocked | None = None
+        self._timers = WeakSet[IdleTimer]()
         self._password: PasswordMark | None = None
         self.throwaway: Secret[str] | None = None
         """The recovery phrase of the accounts that exist only in memory."""
@@ -409,8 +412,20 @@ class Wallets:
         if self._unlocked is not None and self.throwaway is None:
             self._unlocked.set_auto_lock(self.keystore.auto_lock_s)
 
+    def describe_auto_lock(self) -> str:
+        """Return when the wallet locks itself: ``after 15 minutes of inactivity``."""
+        return f"after {plural(round(self.keystore.auto_lock_s / 60), 'minute')} of inactivity"
+
+    def start_timer(self) -> IdleTimer:
+        """Return a timer that runs like that of the auto-lock, also while the wallet is locked."""
+        timer = IdleTimer(self._clock, self.keystore.auto_lock_s)
+        self._timers.add(timer)
+        return timer
+
     def touch(self) -> None:
-        """Restart the auto-lock timer."""
+        """Restart the auto-lock timers."""
+        for timer in self._timers:
+            timer.restart()
         if not self.is_locked:
             self._get_unlocked().touch()
 

@@ -29,7 +29,7 @@ from app.terminal.course.course_map import CourseMap, UnitDialog
 from app.terminal.course.questions import GuessDialog, SummaryDialog
 from app.terminal.course.welcome import FirstRunScreen
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
-from app.terminal.shell.forms import Dialog, Field, FormButton
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton
 from app.terminal.timeline.new_run import NewRunScreen
 from app.terminal.timeline.protocol_comparison import RaceDialog, RaceForm
 from app.terminal.timeline.run_list import OpenDialog
@@ -45,7 +45,7 @@ from app.terminal.wallet_dialogs.dialogs import (
     ReviewDialog,
     UnlockDialog,
 )
-from app.terminal.wallet_dialogs.manage import PartingDialog, RevealDialog
+from app.terminal.wallet_dialogs.manage import BackupDialog, PartingDialog, RevealDialog, SheetDialog
 from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.terminal.wallet_dialogs.recipients import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
@@ -112,6 +112,8 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "receive": lambda given: ReceiveDialog(given.account, given.account.address_text),
     "recipient": lambda given: RecipientDialog(PEOPLE, given.program.ledger),
     "restore": lambda given: RestoreWallet(given.wallets),
+    "backup": lambda _: BackupDialog(Form("Backup on paper", "Print this sheet.", button="Done")),
+    "sheet": lambda _: SheetDialog("Backup on paper", "Print this sheet.", "1. ____", extra="Reveal the words"),
     "reveal": lambda given: RevealDialog(given.wallets),
     "review": lambda given: ReviewDialog(
         given.program, given.draft(given.account), "Review", "It cannot be called back."

@@ -222,3 +222,45 @@ async def test_a_stray_letter_after_the_last_word_can_be_deleted(home: Path) -> 
         await player.see("15 words")
         await player.press("backspace", "enter")
         await player.see("The phrase is valid")
+
+
+@pytest.mark.parametrize("separator", [" ", "\r", "paste"])
+async def test_the_cursor_goes_to_a_misspelt_word(home: Path, separator: str) -> None:
+    phrase = PHRASE.split()
+    phrase[4] = "abandom"
+    async with play(home, (80, 24), scenario="quiet") as player:
+        dialog, words = await start(player)
+        if separator == "paste":
+            player.app.post_message(events.Paste(" ".join(phrase)))
+        else:
+            type_quickly(player, separator.join(phrase) + "\r")
+        await player.until(lambda: words[11].value == "about" and dialog.focused is words[4])
+        await player.see("Word 5, 'abandom'")
+        type_quickly(player, "abandon\r")
+        await player.see("The phrase is valid")
+
+
+@pytest.mark.parametrize("is_pasted", [False, True])
+async def test_the_rest_of_a_longer_phrase_does_not_replace_a_misspelt_word(home: Path, is_pasted: bool) -> None:
+    phrase = build_long_phrase(24, has_valid_beginning=False)
+    phrase[4] += "x"
+    async with play(home, (80, 24), scenario="quiet") as player:
+        _, words = await start(player)
+        for half in " ".join(phrase[:12]), " ".join(phrase[12:]):
+            if is_pasted:
+                player.app.post_message(events.Paste(half))
+            else:
+                type_quickly(player, half + "\r")
+        await player.until(lambda: [word.value for word in words] == phrase)
+
+
+async def test_two_spellings_of_a_new_password_match(home: Path) -> None:
+    async with play(home, (80, 24), scenario="quiet") as player:
+        await start(player)
+        type_quickly(player, PHRASE + "\r")
+        await player.see("The phrase is valid")
+        for spelling in "\u00f1", "n\u0303":
+            player.app.post_message(events.Paste(PASSWORD + spelling))
+            await player.press("enter")
+        await player.home_again()
+        assert not player.app.wallets.is_locked
