@@ -122,6 +122,12 @@ def find_terms(text: str) -> list[tuple[int, int, str]]:
     return [*found.values()]
 
 
+def define_terms(text: str) -> list[str]:
+    """Return a paragraph for each entry that a text mentions."""
+    meanings = dict(read_glossary())
+    return [f"{term}: {meanings[term]}" for _, _, term in find_terms(text)]
+
+
 def find_entries(text: str) -> list[GlossaryEntry]:
     """Return matching entries: first terms that begin with the text, then terms that contain it, then mentions."""
     wanted = " ".join(text.lower().split())

@@ -7,6 +7,7 @@ a key from a password, is awaited; until it is done, enter and escape are ignore
 Secrets are never shown or copied, leave their field only as ``Secret``, and are cleared after every attempt.
 """
 
+import unicodedata
 from collections.abc import Callable, Sequence
 from inspect import isawaitable
 from itertools import takewhile
@@ -23,6 +24,7 @@ from textual.widget import Widget
 from textual.widgets import Button, Input, Label, Select, Static, TextArea
 
 from app.base.commands import COMMANDS, GLOBAL, MENU, get_command, get_key
+from app.base.models import Explanation
 from app.base.text import clean, list_offers
 from app.run.advice import explain_mistake
 from app.terminal.shell.accessibility import takes_letters
@@ -30,7 +32,7 @@ from app.terminal.shell.presses import MOMENT_S, is_unread, read_time_s
 from app.terminal.shell.program import Program
 from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.filtering_list import DropDown
-from app.terminal.widgets.internals import FocusedLast, get_key_bindings
+from app.terminal.widgets.internals import FocusedLast, get_border_title, get_key_bindings
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.plain_input import PlainInput
@@ -213,10 +215,11 @@ class Form(VerticalScroll, can_focus=False):
         variant: str = "primary",
         result: object = None,
         last: Sequence[Widget] = (),
+        why: Callable[[], Explanation] | None = None,
     ) -> None:
         """``is_private`` hides the screen behind the dialog. ``result`` is returned if the user leaves at this step.
 
-        ``last`` are widgets that stay beside the buttons while the rest scrolls.
+        ``last`` are widgets that stay beside the buttons while the rest scrolls. ``why`` answers ``?``.
         """
         super().__init__()
         self.border_title = Content(clean(title))
@@ -227,6 +230,7 @@ class Form(VerticalScroll, can_focus=False):
         self.is_private = is_private
         self.result = result
         self.last = last
+        self.why = why
         self.foot = _Foot()
         self.main = FormButton(button, act, key, variant=variant)
         self.buttons = (*others, self.main) if button else tuple(others)
@@ -288,11 +292,12 @@ class Form(VerticalScroll, can_focus=False):
             for secret in self.query(Field):
                 if secret.check is None or not isinstance(secret.control, SecretInput) or not secret.control.value:
                     continue
-                if before.startswith(secret.control.value):  # the same again, as far as it has been typed
+                typed = unicodedata.normalize("NFKD", secret.control.value)
+                if before.startswith(typed):  # the same again, as far as it has been typed
                     self.show_problem(secret, None)
                 elif not self._check(secret):
                     break
-                before = secret.control.value
+                before = typed
         elif isinstance(field, Field) and str(field.control.value):
             self._check(field)
         else:
@@ -396,6 +401,7 @@ class Dialog(Modal[Any]):
         bind("escape", "back", "dialog.back", "Go back one step"),
         bind("ctrl+o", "app.jump", "dialog.jump", "Jump to a field or button by its letter"),
         bind(MENU_KEYS, "app.menu", "dialog.menu", "List the buttons"),
+        bind("question_mark", "why", "dialog.why", "Explain this dialog"),
         bind("up", "step('up')", "dialog.up", "Previous field or button", priority=True),
         bind("down", "step('down')", "dialog.down", "Next field or button", priority=True),
         bind("left", "step('left')", "dialog.left", "Previous button", priority=True),
@@ -494,6 +500,23 @@ class Dialog(Modal[Any]):
         else:
             self.dismiss(self.form.result)
 
+    def action_why(self) -> None:
+        """Show the form's own explanation, or else the meaning of its technical terms, or else the help."""
+        from app.course.glossary import define_terms
+        from app.terminal.shell.help import HelpScreen
+
+        if self.form.is_busy:
+            return
+        if self.form.why is not None:
+            self.app.show_why(self.form.why())
+        elif definitions := define_terms(" ".join([get_border_title(self.form), *self._list_texts()])):
+            self.app.show_why(Explanation("Words in this dialog", text="\n\n".join(definitions)))
+        else:
+            self.app.push_screen(HelpScreen(self))
+
+    def _list_texts(self) -> list[str]:
+        return [str(line.content) for line in self.form.query(Static)]
+
     def action_step(self, arrow: str) -> None:
         """Move to the next or previous field or button, unless the arrow has work to do where the focus is."""
         if self._is_arrow_needed(arrow):
@@ -525,8 +548,7 @@ class Dialog(Modal[Any]):
 
     def _is_advised(self, character: str) -> bool:
         """Return whether the form's text names a key that works on every page, as in "press 3, then f"."""
-        texts = [str(line.content) for line in self.form.query(Static)]
-        named = {key for text in texts for _, _, key in list_offers(text)}
+        named = {key for text in self._list_texts() for _, _, key in list_offers(text)}
         return character in named and any(get_key(spec) == character for spec in COMMANDS if spec.scope in GLOBAL)
 
     def on_key(self, event: events.Key) -> None:

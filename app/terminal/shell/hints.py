@@ -5,6 +5,7 @@ from typing import Any, Final, cast
 from textual.screen import Screen
 
 from app.base.commands import COMMANDS, GLOBAL, HINTED, MENU, PANEL_KEYS, format_key
+from app.terminal.shell.forms import Dialog
 from app.terminal.shell.keys_in_force import Available, Bindings, find_bindings, list_nodes, resolve_commands
 from app.terminal.shell.program import Program
 from app.terminal.widgets.key_hints import Hint
@@ -58,6 +59,8 @@ def _build_dialog_hints(screen: Screen[Any], bindings: Bindings) -> list[Hint]:
     hints = [hint for hint in _list_widget_keys(screen, bindings) if hint.press != "escape"]
     if isinstance(screen, Modal):
         hints += [Hint(key, key, _to_lower(title), key) for key, title in screen.list_keys()]
+    if isinstance(screen, Dialog) and screen.form.why is not None and "question_mark" in bindings:
+        hints.append(Hint("dialog.why", "?", "why", "question_mark"))
     if "escape" in bindings:
         hints.append(Hint("dialog.back", "esc", getattr(screen, "escape_title", "back"), "escape", is_pinned=True))
     menu_key = next((key for key, (_, binding) in bindings.items() if binding.id == "dialog.menu"), "")
@@ -67,12 +70,16 @@ def _build_dialog_hints(screen: Screen[Any], bindings: Bindings) -> list[Hint]:
 
 
 def _list_widget_keys(screen: Screen[Any], bindings: Bindings) -> list[Hint]:
-    """Return the keys that the focused widget marks for display, such as ``enter open``."""
+    """Return the keys that the focused widget marks for display, such as ``enter open``.
+
+    A widget lists the ids of those that would do nothing now in ``idle_keys``.
+    """
     widget = screen.focused or screen
+    idle = getattr(widget, "idle_keys", ())
     return [
         Hint(binding.id, ARROWS.get(key) or format_key(key), binding.id.partition(".")[2], key)
         for key, (node, binding) in bindings.items()
-        if node is widget and binding.show and binding.id
+        if node is widget and binding.show and binding.id and binding.id not in idle
     ]
 
 

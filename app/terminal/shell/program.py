@@ -432,10 +432,10 @@ class Program(BaseApp):
         from app.terminal.shell.rules import describe_rule
         from app.terminal.widgets.explanation import ExplanationModal
 
-        protocol = self.run_shown.simulation.world.consensus.name
+        source = describe_rule(why.rule, self.world.consensus.name) if why.rule else ""
         named, page = _name_manual(why)
         keys = () if self.screen.is_modal else self.screen.active_bindings.keys()
-        self.push_screen(ExplanationModal(named, source=describe_rule(why.rule, protocol), page=page, keys_below=keys))
+        self.push_screen(ExplanationModal(named, source=source, page=page, keys_below=keys))
 
     def action_manual(self, page: str) -> None:
         """Open a page of the manual, such as ``protocols/raft``."""

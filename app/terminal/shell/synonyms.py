@@ -5,6 +5,10 @@ Where entries share a word, the one that names it earlier comes first.
 
 from typing import Final
 
+FULL_BLOCKS: Final = (
+    "full blocks, fill the blocks, blocks are full, high fees, rising fees, stuck, stuck payment, stuck transaction, "
+    "get stuck, payment is stuck"
+)
 SYNONYMS: Final = {
     # The clock and the run
     "Pause / play": "pause, play, stop, resume, continue, freeze, unpause, start, halt, stop the clock, stop time",
@@ -128,4 +132,11 @@ SYNONYMS: Final = {
     "Edit a copy": "source, source code, edit contract",
     "Search the library": "templates, example contracts",
     "Debug": "debugger, trace, revert, step through, opcodes, breakpoint, stack, storage, failed",
+    # What only a search finds
+    "classroom": FULL_BLOCKS,
+    "traffic 8/s": FULL_BLOCKS,
+    "Lesson: Transaction fees": FULL_BLOCKS,
+    "Glossary: Lost recovery phrase": "lose my words, lost my words, forgot my words, what if I lose my words, "
+    "lose my recovery phrase, lose my seed phrase, lost my seed phrase, lose my key, lost my key, lose my wallet, "
+    "I lost my seed phrase, I lost my recovery phrase, lost seed phrase, lost recovery phrase",
 }

@@ -21,7 +21,7 @@ from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.wallet_dialogs.review import ReviewLines, Row, build_review
+from app.terminal.wallet_dialogs.review import ReviewLines, Row, build_review, explain_review
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY
 from app.views.wallet.address_book import AddressBook, Contact, NameTaken, find_free_label
 from app.views.wallet.payments import Draft
@@ -40,7 +40,7 @@ class UnlockDialog(Dialog):
     """Asks for the password; returns True once the wallet is unlocked, or ``restore`` if the user has forgotten it."""
 
     def __init__(self, wallets: Wallets, why: str = "") -> None:
-        lead = why or "Your keys stay unlocked until you lock the wallet or quit."
+        lead = f"{why} The {wallets.noun} locks again when you quit, or {wallets.describe_auto_lock()}.".lstrip()
         super().__init__(Form(f"Unlock the {wallets.noun}", lead, button="Unlock", **_ask_password(wallets)))
 
 
@@ -165,7 +165,7 @@ class ReviewDialog(Dialog):
         options = _ask_password(app.wallets) if app.wallets.is_locked else {"last": [], "others": []}
         options["last"] = [self._refusal, self._outage, *options["last"]]  # they stay visible below a long list
         options["others"] = [self._heal, *options["others"], self._back]
-        super().__init__(Form(title, "", [self._lines, self._note], "Sign and send", **options))
+        super().__init__(Form(title, "", [self._lines, self._note], "Sign and send", why=explain_review, **options))
         self._make_room_for_lesson(app)
 
     def _make_room_for_lesson(self, app: WalletProgram) -> None:

@@ -12,7 +12,7 @@ from rich.text import Text
 from textual.geometry import Size
 
 from app.base.formatting import format_coins, format_count, group_address
-from app.base.models import Tone
+from app.base.models import Explanation, Tone
 from app.base.text import clean
 from app.run.address_holders import Holders, has_ethereum_addresses
 from app.run.blocks.movements import read_transfer
@@ -119,8 +119,20 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
         *rows,
         (amount_label, [(amount, "strong"), ("  in total" if is_many else "", "muted")]),
         ("fee", fee),
-        ("nonce", [(str(transaction.nonce), "text"), ("  numbers your payments in order", "muted")]),
+        ("nonce", [(str(transaction.nonce), "text"), ("  your payment's serial number, not a miner's nonce", "muted")]),
     ]
+
+
+def explain_review() -> Explanation:
+    """Return what the rows of a review mean."""
+    paragraphs = (
+        "Nothing is sent until you sign. Your signature proves that you agreed to exactly these details.",
+        "The fee pays for room in a block, which is measured in gas. It doesn't depend on the amount.",
+        "Your account numbers its payments 0, 1, 2 and so on, so that nobody can repeat one. This serial number is "
+        "the payment's nonce. The number that miners guess to make a block is also called a nonce, but is unrelated.",
+        "The payment enters the network through one computer, or node, which passes it on to the others.",
+    )
+    return Explanation("Before you sign", text="\n\n".join(paragraphs))
 
 
 def _build_cancelled(payments: Sequence[Transfer], holders: Holders) -> list[Row]:

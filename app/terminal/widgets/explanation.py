@@ -53,8 +53,8 @@ class ExplanationModal(Modal[None]):
             if self.page:
                 more = build_way_back(" → open the manual ·", "screen.read_more")
                 box.border_subtitle = more + build_way_back(" esc close ")
-            if self.why.text:
-                yield Static(link_keys(clean(self.why.text, 2000), "screen.press"))
+            for paragraph in filter(None, self.why.text.split("\n\n")):
+                yield Static(link_keys(clean(paragraph, 2000), "screen.press"))
             if self.why.numbers:
                 yield Static(self._build_numbers())
             if self.why.rule:

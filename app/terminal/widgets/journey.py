@@ -34,6 +34,12 @@ class StageRail(CanvasWidget, can_focus=True):
     ]
     heading = Heading()
     stops: tuple[RailStop, ...] = ()
+    can_skip = True
+
+    @property
+    def idle_keys(self) -> tuple[str, ...]:
+        """The keys that the key line must not offer."""
+        return () if self.can_skip else ("stages.skip",)
 
     @dataclass
     class Turned(Message):

@@ -27,6 +27,7 @@ NEWCOMER = {
     "Network": "map, peers",
     "Save a picture": "screenshot",
     "Mine now": "mine, make a block",
+    "Glossary: Lost recovery phrase": "lose my words, lost words, what if I lose my words?, I lost my seed phrase",
 }
 WALLET_USER = {
     "Speed up": "bump, bump fee, rbf, stuck, my payment is stuck, accelerate, speedup, replace by fee",
@@ -96,6 +97,16 @@ async def test_the_right_command_comes_first(start_still: Any) -> None:
         assert wrong == {}
         titles = {way.title for spec in COMMANDS for way in list_directions(spec)} | {CALL}
         assert SYNONYMS.keys() - titles - {entry.title for entry in entries} == set()
+
+
+async def test_a_search_for_stuck_payments_finds_the_run_and_the_lesson(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=0) as (app, pilot):
+        for typed in "stuck", "full blocks":
+            await pilot.press("M")
+            await pilot.type(typed)
+            titles = {entry.title for entry in app.screen.entries[:LENGTH]}
+            assert titles >= {"classroom", "traffic 8/s", "Lesson: Transaction fees"}
+            await pilot.press("f10")
 
 
 async def test_every_entry_is_found_by_its_title(start_still: Any) -> None:

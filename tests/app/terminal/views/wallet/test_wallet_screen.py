@@ -330,10 +330,9 @@ async def test_typing_or_clicking_postpones_the_auto_lock(home: Path) -> None:
         unlocked = player.app.wallets._unlocked
         assert unlocked is not None
         for act in (partial(player.press, "k"), partial(player.press, "x"), partial(player.click, "esc back")):
-            unlocked.deadline_s -= 600
-            before_s = unlocked.deadline_s
+            unlocked._timer._start_s -= 600  # twice as much would lock it
             await act()
-            assert unlocked.deadline_s > before_s + 500
+            assert not unlocked.is_locked
 
 
 async def test_a_review_follows_the_fee_while_the_clock_runs(home: Path) -> None:
@@ -527,6 +526,20 @@ async def test_enter_on_the_fee_choice_opens_the_review(home: Path) -> None:
         await player.click("─ esc back")
         await player.home_again()
         assert len(player.payments) == 1, "nothing was signed"
+
+
+async def test_a_question_mark_explains_a_dialog(home: Path) -> None:
+    async with play_with_coins(home) as player:
+        await player.pay("Omar", "5")
+        review = await player.expect(ReviewDialog)
+        await player.press("question_mark")
+        await player.see("Before you sign", "miners guess")
+        await player.press("escape")
+        assert player.app.screen is review
+        await player.press("escape", "escape", "w", "1")
+        await player.see("your recovery phrase")
+        await player.press("question_mark")
+        await player.see("Recovery phrase: a list of 12 to 24 words")
 
 
 async def test_a_memo_typed_after_the_form_signs_nothing(home: Path) -> None:
