@@ -33,7 +33,7 @@ _DECIMAL: Final = re.compile(
 )
 _INTEGER: Final = re.compile(r"(?P<sign>[+−-]?)(?P<number>\d+(?: \d{3})*(?:\.\d+)?(?:e\d{1,2})?)(?P<unit> ether| wei|)")
 """An exact number as contracts' values are written: ``1 600``, ``1.6e18``, ``1.6 ether``."""
-_TIME: Final = re.compile(r"(.*\d:\d\d)\.\d+|(\W?\d+ (?:min|h|d)) \d+ (?:s|min|h)")
+_TIME: Final = re.compile(r"(.*\d:\d\d)\.\d+|(day \d+ \d\d:\d\d):\d\d|(\W?\d+ (?:min|h|d)) \d+ (?:s|min|h)")
 """A time or a span. The group is what remains without its smallest part."""
 _PREFIXES: Final = {3: "k", 6: "M", 9: "G", 12: "T"}
 _EXACT: Final = Context(prec=200)
@@ -45,8 +45,8 @@ def round_to_fit(text: str, width: int, *, is_cost: bool = False) -> str | None:
     A cost is rounded up and all else down, so a payment with a minus sign grows. Nothing is rounded to zero.
     """
     if time := _TIME.fullmatch(text):
-        short = time[1] or time[2]
-        return short if len(short) <= width else None
+        short = time[1] or time[2] or time[3]
+        return short if len(short) <= width else round_to_fit(short, width)
     if (found := _DECIMAL.fullmatch(text)) is None:
         return None
     sign, number, unit = found.groups()

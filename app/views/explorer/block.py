@@ -187,13 +187,15 @@ def build_transactions_table(world: World, holders: Holders, record: BlockRecord
     )
 
 
-_NODE_COLUMNS: Final = (
-    Column("node", 6),
-    Column("place", 10, is_flexible=True),
-    Column("received at", 13, "right", kind="quantity"),
-    Column("delay", 10, "right", kind="quantity"),
-    Column("from", 6),
-)
+def _list_node_columns(at_us: TimeUs) -> tuple[Column, ...]:
+    """Arrivals differ by milliseconds, so their column grows once times have a day."""
+    return (
+        Column("node", 6),
+        Column("place", 10, is_flexible=True),
+        Column("received at", len(format_clock(at_us)) + 1, "right", kind="quantity"),
+        Column("delay", 10, "right", kind="quantity"),
+        Column("from", 6),
+    )
 
 
 def build_nodes_table(world: World, key: Hash, arrival_us: Times, at_us: TimeUs, start_us: TimeUs) -> Table[int]:
@@ -220,7 +222,7 @@ def build_nodes_table(world: World, key: Hash, arrival_us: Times, at_us: TimeUs,
     title = f"Nodes {np.count_nonzero(arrival_us <= at_us)}/{world.node_count}"
     return Table(
         title=title,
-        columns=_NODE_COLUMNS,
+        columns=_list_node_columns(at_us),
         items=order,
         build_row=build_row,
         name_entity=lambda node: Entity("node", node),
