@@ -15,6 +15,7 @@ import msgspec
 from app.base.background import IS_POSSIBLE
 from app.base.storage.installation import name_install
 from app.run.contracts.compiler_problem import CompilerProblem
+from app.run.contracts.own_contracts import NewContract
 from chain.contracts.artifact import Artifact, read_artifact
 from chain.errors import ChainroomError, InvalidInput
 
@@ -32,8 +33,9 @@ OUT_OF_MEMORY: Final = "the compiler ran out of memory; close other programs, or
 _WORKER: Final = Path(__file__).with_name("compiler_worker.py")
 
 
-class _Failure(msgspec.Struct):
+class _Remarks(msgspec.Struct):
     problems: tuple[CompilerProblem, ...] = ()
+    notes: tuple[str, ...] = ()
 
 
 class CompileFailed(ChainroomError):
@@ -55,6 +57,11 @@ def is_compiler_installed() -> bool:
 
 
 def compile_vyper(source: str, name: str = "contract", python: str = sys.executable) -> Artifact:
+    """Return the artifact of ``build_vyper``, without its notes."""
+    return build_vyper(source, name, python).artifact
+
+
+def build_vyper(source: str, name: str, python: str = sys.executable) -> NewContract:
     """Compile a source. Raises CompileFailed, also when a limit is exceeded.
 
     Raises InvalidInput if the source is too long or the name is not an identifier.
@@ -66,14 +73,14 @@ def compile_vyper(source: str, name: str = "contract", python: str = sys.executa
         raise InvalidInput("name of the contract", name, "letters, digits and _", sentence=sentence)
     answer = _run(source, name, python)
     try:
-        failure = msgspec.json.decode(answer, type=_Failure)
+        remarks = msgspec.json.decode(answer, type=_Remarks)
     except (msgspec.DecodeError, RecursionError) as error:
         raise fail(f"the compiler's output cannot be read: {error}") from None
-    if any(problem.message.startswith("MemoryError") for problem in failure.problems):
+    if any(problem.message.startswith("MemoryError") for problem in remarks.problems):
         raise fail(OUT_OF_MEMORY)
-    if failure.problems:
-        raise CompileFailed(failure.problems)
-    return read_artifact(answer.encode(), source=source)
+    if remarks.problems:
+        raise CompileFailed((*remarks.problems, *map(CompilerProblem, remarks.notes)))
+    return NewContract(read_artifact(answer.encode(), source=source), notes=remarks.notes)
 
 
 def _run(source: str, name: str, python: str) -> str:

@@ -2,17 +2,32 @@
 
 Reads the source on standard input and writes one JSON object: Vyper's outputs, or ``{"problems": [...]}`` with line
 (1-based), column (0-based) and message. The search path is empty, so a source can import only Vyper's own interfaces.
+Either may have ``notes``, which say where the compiler is not the one that the source asks for.
 """
 
+import io
 import json
 import re
 import sys
+import tokenize
 from contextlib import suppress
 from pathlib import PurePath
-from typing import Any
+from typing import Any, NamedTuple
 
 OUTPUTS = ["abi", "bytecode", "bytecode_runtime", "source_map", "source_map_runtime", "layout"]
 MAX_MESSAGE = 2000
+EVM_VERSION = "prague"
+PRAGMA = re.compile(r"#\s*(?:pragma \s*(?P<evm>evm-)?|@)version (?P<wanted>.*)")
+PATCHES = range(100)
+
+
+class Pragma(NamedTuple):
+    """A comment that names a version of Vyper or of the EVM."""
+
+    is_for_evm: bool
+    wanted: str
+    line: int
+    column: int
 
 
 def limit_resources(seconds: int, memory_bytes: int) -> None:
@@ -58,8 +73,66 @@ def get_hint(error: BaseException) -> str:
         return ""
 
 
+def list_pragmas(source: str) -> list[Pragma]:
+    """Return the pragmas about versions, up to the first syntax error."""
+    pragmas = []
+    with suppress(tokenize.TokenError, SyntaxError):
+        for token in tokenize.generate_tokens(io.StringIO(source).readline):
+            found = PRAGMA.match(token.string)
+            if found and token.type == tokenize.COMMENT:
+                pragmas.append(Pragma(bool(found["evm"]), found["wanted"].strip(), *token.start))
+    return pragmas
+
+
+def accepts(wanted: str, version: str) -> bool:
+    """Return whether a pragma allows a version of Vyper, which reads it by PEP 440 but also knows npm's ``^``."""
+    from vyper.ast.pre_parser import SpecifierSet
+
+    specifier = re.sub(r"^(?=[v\d])", "==", re.sub(r"^\^", "~=", wanted))
+    try:
+        return bool(SpecifierSet(specifier).contains(version, prereleases=True))
+    except ValueError:
+        return False
+
+
+def accepts_series(wanted: str, series: str) -> bool:
+    """Return whether a pragma allows any version of a series, such as 0.4. Breaking changes begin a new one."""
+    named = re.findall(rf"\b{re.escape(series)}\.\w+", wanted)  # this finds previews, such as 0.4.0rc6
+    return any(accepts(wanted, version) for version in (*named, *(f"{series}.{patch}" for patch in PATCHES)))
+
+
+def refuse(pragma: Pragma, message: str) -> dict[str, Any]:
+    """Return the answer for a pragma that can't be followed."""
+    return {"problems": [{"line": pragma.line, "column": pragma.column, "message": message[:MAX_MESSAGE]}]}
+
+
 def compile_source(source: str, name: str) -> dict[str, Any]:
-    """Return Vyper's outputs, or the errors."""
+    """Return Vyper's outputs, or the errors. A pragma that names another version of the same series is overruled."""
+    from vyper import __version__ as version
+
+    answer = run_vyper(source, name)
+    if "problems" not in answer:
+        return answer
+    series = ".".join(version.split(".")[:2])
+    lines = source.split("\n")
+    notes = []
+    for pragma in list_pragmas(source):
+        if pragma.is_for_evm and pragma.wanted != EVM_VERSION:
+            problem = f"This source requires the EVM version {pragma.wanted}, but chainroom compiles for {EVM_VERSION}."
+            return refuse(pragma, f"{problem} Change this line to “# pragma evm-version {EVM_VERSION}”, or delete it.")
+        if pragma.is_for_evm or accepts(pragma.wanted, version):
+            continue
+        if not accepts_series(pragma.wanted, series):
+            problem = f"This source requires Vyper {pragma.wanted}, but chainroom has {version}."
+            advice = f"Change this line to “# pragma version ^{series}.0”, then correct what the compiler reports."
+            return refuse(pragma, f"{problem} {advice}")
+        lines[pragma.line - 1] = lines[pragma.line - 1][: pragma.column]  # source maps count lines and columns
+        notes.append(f"Compiled with vyper {version}, although the pragma specifies {pragma.wanted}.")
+    return {**run_vyper("\n".join(lines), name), "notes": notes} if notes else answer
+
+
+def run_vyper(source: str, name: str) -> dict[str, Any]:
+    """Return Vyper's outputs, or its error."""
     import vyper
     from vyper.compiler import compile_code
     from vyper.compiler.input_bundle import JSONInputBundle
@@ -72,7 +145,7 @@ def compile_source(source: str, name: str) -> dict[str, Any]:
             f"{name}.vy",
             output_formats=OUTPUTS,
             input_bundle=bundle,
-            settings=Settings(evm_version="prague"),
+            settings=Settings(evm_version=EVM_VERSION),
         )
     except Exception as error:
         return {"problems": [describe(error)]}

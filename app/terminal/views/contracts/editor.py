@@ -29,7 +29,7 @@ from app.terminal.widgets.filtering_list import DropDown
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.plain_input import PlainInput
-from app.views.contracts.compiler import NOT_INSTALLED, CompileFailed, compile_vyper, is_compiler_installed
+from app.views.contracts.compiler import NOT_INSTALLED, CompileFailed, build_vyper, is_compiler_installed
 from app.views.contracts.linking import list_companions
 from app.views.contracts.project import add_sources
 from app.views.contracts.solidity.sources import SourceOrigin
@@ -211,7 +211,7 @@ class ContractEditor(Modal[NewContract]):
                 f"You already have a contract called {name}. Enter another name at the top, then compile again."
             )
         report("compiling …")
-        return NewContract(await run_beside(compile_vyper, source, name))
+        return await run_beside(build_vyper, source, name)
 
 
 LEAD = (
@@ -251,7 +251,7 @@ class ArtifactDialog(Dialog):
         if suffix == ".sol" or (suffix != ".vy" and _is_solidity(text)):
             return await self._compile(text, SourceOrigin(path.absolute()), name)
         if suffix == ".vy" or (not _is_json(text) and detect_language(text) == "Vyper"):
-            return NewContract(await run_beside(compile_vyper, text, _fit_name(name)))
+            return await run_beside(build_vyper, text, _fit_name(name))
         opened = await self._open(text.encode(), name)
         return opened._replace(artifact=await run_beside(add_sources, opened.artifact, path.absolute().parent))
 

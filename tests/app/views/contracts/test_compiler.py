@@ -6,7 +6,13 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.views.contracts.compiler import MAX_SOURCE_BYTES, CompileFailed, compile_vyper, is_compiler_installed
+from app.views.contracts.compiler import (
+    MAX_SOURCE_BYTES,
+    CompileFailed,
+    build_vyper,
+    compile_vyper,
+    is_compiler_installed,
+)
 from app.views.contracts.compiler_worker import limit_resources
 from chain.contracts.artifact import read_artifact
 from chain.errors import InvalidInput
@@ -46,6 +52,29 @@ def test_a_compile_error_has_its_line_and_column(source: str, line: int, column:
     with pytest.raises(CompileFailed, match=words) as failed:
         compile_vyper(source)
     assert (failed.value.problems[0].line, failed.value.problems[0].column) == (line, column)
+
+
+@needs_vyper
+@pytest.mark.parametrize("pragma", ["# pragma version 0.4.1", "#@version >=0.3.10,<0.4.2", "# pragma version 0.4.0rc6"])
+def test_another_version_of_the_series_is_compiled_with_a_note(pragma: str) -> None:
+    source = f"{pragma}\nx: public(uint256)\n"
+    built = build_vyper(source, "jar")
+    assert built.artifact.source == source
+    assert built.notes[0].endswith(f"although the pragma specifies {pragma.rsplit(maxsplit=1)[-1]}.")
+
+
+@needs_vyper
+@pytest.mark.parametrize(
+    ("source", "words"),
+    [
+        ("\n# @version ^0.3.7", r"^line 2.*requires Vyper \^0.3.7.*to “# pragma version \^0.4.0”"),
+        ("# pragma version 0.4.1\n# pragma evm-version cancun", "^line 2.*to “# pragma evm-version prague”"),
+        ("# pragma version 0.4.1\nx: nothing", "^line 2.*nothing.*although the pragma specifies 0.4.1"),
+    ],
+)
+def test_a_refused_version_says_what_to_change(source: str, words: str) -> None:
+    with pytest.raises(CompileFailed, match=words):
+        compile_vyper(source)
 
 
 @needs_vyper
