@@ -30,6 +30,7 @@ from chain.contracts.compiler_output import (
     get_table,
     list_items,
     load_document,
+    name_interfaces,
     parse_nested,
     read_files,
 )
@@ -385,7 +386,7 @@ def _read_variables(entry: Mapping[str, Any], layout: Mapping[str, Any]) -> tupl
         slot = read_number(row[2])
         offset = read_number(row[3]) if len(row) > 3 else 0
         if slot is not None and offset is not None:
-            variables.append(Variable(str(row[0]), str(row[1]), slot, offset))
+            variables.append(Variable(str(row[0]), name_interfaces(str(row[1])), slot, offset))
     return tuple(variables)
 
 

@@ -1,5 +1,6 @@
 """Finds contracts and sources in the JSON of compilers and build tools. Any value in it may be of the wrong type."""
 
+import re
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any, Final
@@ -13,6 +14,9 @@ MAX_ARTIFACT_BYTES: Final = 8 << 20
 """Maximum size of a file with one contract."""
 MAX_BUILD_BYTES: Final = 256 << 20
 """Maximum size of a compiler's output for a whole project."""
+_INTERFACE_SUFFIX: Final = re.compile(r"\.(?:vyi|vy|json)(?=$|[\[\],])")
+_BEFORE_INTERFACE: Final = re.compile(r"(?:, )?(?:HashMap\[(?:\w+(?:\[\d+\])?, )?|DynArray\[)*")
+"""What can stand before a path in a Vyper type: from its start, or from a path that is the key of a map."""
 
 
 class _Source(msgspec.Struct):
@@ -72,8 +76,26 @@ def find_contracts(document: Mapping[str, Any]) -> list[tuple[str, Mapping[str, 
         entries = [(str(file), names) for file, names in files if "abi" in dict(list_items(names))]  # --combined-json
         entries += [(f"{file}:{name}", entry) for file, names in files for name, entry in list_items(names)]
     else:
-        entries = [(key.rpartition("/")[2].rpartition(".")[0] or key, entry) for key, entry in document.items()]
+        entries = [(_get_file_name(key).rpartition(".")[0] or key, entry) for key, entry in document.items()]
     return [(key, entry) for key, entry in entries if isinstance(entry, Mapping) and "abi" in entry]
+
+
+def _get_file_name(path: str) -> str:
+    return path.replace("\\", "/").rpartition("/")[2]
+
+
+def name_interfaces(kind: str) -> str:
+    """Return a Vyper type with the names of imported interfaces, for which the compiler writes their files' paths.
+
+    A path may contain spaces, commas and brackets, so it is found by what surrounds it.
+    """
+    *pieces, rest = _INTERFACE_SUFFIX.split(kind)
+    named = ""
+    for piece in pieces:
+        before = _BEFORE_INTERFACE.match(piece)
+        start = before.end() if before else 0
+        named += piece[:start] + _get_file_name(piece[start:])
+    return named + rest
 
 
 def read_files(document: Mapping[str, Any]) -> dict[int, SourceFile]:

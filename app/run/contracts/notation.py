@@ -21,10 +21,15 @@ def is_in_ether(ledger: LedgerParameters) -> bool:
     return ledger.coin == UNITS["ether"]
 
 
+def is_token(abi: Abi) -> bool:
+    """Return whether a contract is probably a token. ERC-20 makes ``decimals`` optional."""
+    names = {function.name for function in abi.functions}
+    return "decimals" in names or names >= {"balanceOf", "transfer", "totalSupply"}
+
+
 def counts_coins(abi: Abi) -> bool:
     """Return whether a contract's amounts are probably coins: it accepts coins, and is no token."""
-    is_token = any(function.name == "decimals" for function in abi.functions)
-    return not is_token and (abi.receives or any(function.mutability == "payable" for function in abi.functions))
+    return not is_token(abi) and (abi.receives or any(function.mutability == "payable" for function in abi.functions))
 
 
 def adapt_holders(holders: Holders, *artifacts: Artifact | None) -> Holders:

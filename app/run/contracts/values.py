@@ -34,30 +34,33 @@ _ROUND: Final = 10**12
 """Multiples of this are written in ether, or with an exponent."""
 _MAX_ETHER: Final = 10**12 * UNITS["ether"]
 _BOOLS: Final = dict.fromkeys(("true", "yes", "1", "on"), True) | dict.fromkeys(("false", "no", "0", "off"), False)
+NUMBER_EXAMPLES: Final = "1000, 5e18, 25 CR, 1 ether or 7 days"
+_QUOTED: Final = re.compile(r"""\s*["'“”„‘’].*["'“”‘’]\s*""")
 _PAIRS: Final = {"(": ")", "[": "]"}
 
 Resolve = Callable[[str], Address | None]
 """Looks up an address by name; returns None if the name is unknown."""
 
 
-def parse_value(kind: AbiType, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:
-    """Parse a value. Raises InvalidInput with the format that the type accepts."""
+def parse_value(
+    kind: AbiType, text: str, ledger: LedgerParameters, resolve: Resolve, examples: str = NUMBER_EXAMPLES
+) -> Any:
+    """Parse a value. Raises InvalidInput with the format that the type accepts, and ``examples`` for a large number."""
     if len(text) > MAX_TEXT:
         sentence = f"The value is too long. Use at most {MAX_TEXT} characters."
         raise InvalidInput("length of the value", len(text), f"at most {MAX_TEXT} characters", sentence=sentence)
     if isinstance(kind, Elementary):
-        return _parse_elementary(kind, text, ledger, resolve)
+        return _parse_elementary(kind, text, ledger, resolve, examples)
+    parse_item = partial(parse_value, ledger=ledger, resolve=resolve, examples=examples)
     opening = "[" if isinstance(kind, Array) or text.lstrip()[:1] == "[" else "("  # Remix writes tuples as lists
     items = split_items(kind, text.strip(), opening)
     if isinstance(kind, Tuple):
         if len(items) != len(kind.items):
             raise _refuse(kind, text, f"{len(kind.items)} values in ( ), separated by commas")
-        return tuple(
-            parse_value(item_type, item, ledger, resolve) for item_type, item in zip(kind.items, items, strict=True)
-        )
+        return tuple(parse_item(item_type, item) for item_type, item in zip(kind.items, items, strict=True))
     if kind.length >= 0 and len(items) != kind.length:
         raise _refuse(kind, text, f"{kind.length} values in [ ], separated by commas")
-    return tuple(parse_value(kind.item, item, ledger, resolve) for item in items)
+    return tuple(parse_item(kind.item, item) for item in items)
 
 
 def parse_payment(text: str, ledger: LedgerParameters) -> int:
@@ -69,7 +72,7 @@ def parse_payment(text: str, ledger: LedgerParameters) -> int:
     return read_amount(amount, ledger) if amount else 0
 
 
-def _parse_elementary(kind: Elementary, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:
+def _parse_elementary(kind: Elementary, text: str, ledger: LedgerParameters, resolve: Resolve, examples: str) -> Any:
     stripped = text.strip()
     if kind.members:
         return _parse_member(kind, stripped)
@@ -84,7 +87,7 @@ def _parse_elementary(kind: Elementary, text: str, ledger: LedgerParameters, res
             return _BOOLS[stripped.lower()]
         case "bool":
             raise _refuse(kind, stripped, "true or false")
-    return _parse_number(kind, stripped, ledger)
+    return _parse_number(kind, stripped, ledger, examples)
 
 
 def _parse_member(kind: Elementary, text: str) -> int:
@@ -123,10 +126,12 @@ def split_items(kind: AbiType, text: str, opening: str) -> list[str]:
     return [text[1:-1] if len(text) > 1 and text[0] == text[-1] == '"' else text for text in stripped]
 
 
-def _parse_number(kind: Elementary, text: str, ledger: LedgerParameters) -> int | Decimal:
+def _parse_number(
+    kind: Elementary, text: str, ledger: LedgerParameters, examples: str = NUMBER_EXAMPLES
+) -> int | Decimal:
     low, high = get_bounds(kind)
     allowed = f"a whole number from {_shorten(low)} to {_shorten(high)}"
-    allowed += ", such as 1000, 5e18, 25 CR, 1 ether or 7 days" if high > 5 * 10**18 else ""
+    allowed += f", such as {examples}" if high > 5 * 10**18 else ""
     digits = re.sub(r"(?<=\d)[ _'](?=\d)", "", text)
     unit = _UNIT.search(digits)
     if re.fullmatch(r"0[xX][0-9a-fA-F]{1,64}", digits):
@@ -146,6 +151,11 @@ def _parse_number(kind: Elementary, text: str, ledger: LedgerParameters) -> int 
     if number != int(number) or not low <= int(number) <= high:
         raise _refuse(kind, text, allowed)
     return int(number)
+
+
+def is_quoted(text: str) -> bool:
+    """Return whether a text is in quotation marks. Outside a list, they become part of a string."""
+    return _QUOTED.fullmatch(text) is not None
 
 
 def is_unit(word: str) -> bool:
@@ -223,18 +233,19 @@ def join_fields(kind: AbiType, values: Iterator[Any]) -> Any:
     return next(values)
 
 
-def get_placeholder(kind: AbiType, name: str = "") -> str:
+def get_placeholder(kind: AbiType, name: str = "", numbers: str = "1000, 5e18 or 25 CR") -> str:
     if isinstance(kind, Array):
-        return f"[{get_placeholder(kind.item)}, …]"
+        return f"[{get_placeholder(kind.item, numbers=numbers)}, …]"
     if isinstance(kind, Tuple):
-        return f"({', '.join(kind.members or map(get_placeholder, kind.items))})"
+        items = kind.members or (get_placeholder(item, numbers=numbers) for item in kind.items)
+        return f"({', '.join(items)})"
     if kind.members:
         return clean(", ".join(kind.members), 100)
     examples = {"address": "name, 0x… or cr1q…", "bool": "true or false", "string": "text", "bytes": "0x…"}
     named = {"decimals": "2 allows 0.01 of a token", "supply": "1000e2 = 1000 with 2 decimals"}
     if name not in named and kind.kind in ("uint", "int") and kind.size <= 16:
         return "{} to {}".format(*get_bounds(kind))
-    return examples.get(kind.kind, named.get(name, "1000, 5e18 or 25 CR"))
+    return examples.get(kind.kind, named.get(name, numbers))
 
 
 def write_value(kind: AbiType, value: Any, holders: Holders) -> str:

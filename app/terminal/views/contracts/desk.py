@@ -10,7 +10,6 @@ from functools import partial
 from itertools import starmap
 from typing import Any
 
-from msgspec.json import encode as encode_json
 from textual import work
 from textual.widgets import Input
 
@@ -41,11 +40,20 @@ from app.run.contracts.contracts import NO_ABI, ContractLibrary, Deployed, descr
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.failures import LARGE_BLOCKS
-from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether
+from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether, is_token
+from app.run.contracts.publishing import build_publication
 from app.run.contracts.quantities import Counted, Quantity, find_counted
 from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp
 from app.run.contracts.token_amounts import read_token_amount
-from app.run.contracts.values import is_unit, join_fields, parse_payment, parse_value, write_value
+from app.run.contracts.values import (
+    NUMBER_EXAMPLES,
+    get_placeholder,
+    is_unit,
+    join_fields,
+    parse_payment,
+    parse_value,
+    write_value,
+)
 from app.run.engine_thread import run_in_turns
 from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.payments.tokens import Token, get_token, list_tokens
@@ -68,7 +76,7 @@ from chain.contracts.artifact import Artifact
 from chain.contracts.evm.message import Log
 from chain.errors import ChainroomError, InvalidInput, describe_error
 from chain.ledger.actions import Call, Create
-from chain.simulation.commands import PublishContract, RequestCoins
+from chain.simulation.commands import RequestCoins
 from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
 
 NO_ACCOUNT = (
@@ -221,7 +229,9 @@ class ContractDesk(ContractForm):
         timestamp = read_timestamp(text, self._now_s) if _is_number(field) else None
         try:
             typed = text if timestamp is None else str(timestamp)
-            return parse_value(field.type, typed, self.app.ledger, get_holders(self.app, self.app.world).find_argument)
+            resolve = get_holders(self.app, self.app.world).find_argument
+            examples = self._get_token_examples(field) or NUMBER_EXAMPLES
+            return parse_value(field.type, typed, self.app.ledger, resolve, examples)
         except InvalidInput as error:
             if _is_number(field) and (amount := self._read_tokens(field, text, token)) is not None:
                 return amount
@@ -241,6 +251,19 @@ class ContractDesk(ContractForm):
         """Return the called contract as a token, if it is one."""
         at_us = self.app.run_shown.cursor_us
         return None if self._contract is None else get_token(self.app.world, self._contract, at_us)
+
+    def _get_own_symbol(self) -> str:
+        """Return the called token's symbol, if an amount can be typed with it."""
+        token = self._get_own_token()
+        is_usable = token and token.decimal_count and token.symbol.isalpha() and not is_unit(token.symbol)
+        return token.symbol if token and is_usable else ""
+
+    def _get_token_examples(self, field: Parameter) -> str:
+        """Return numbers to suggest in a token's form, where coins would mislead. Empty for other contracts."""
+        if self._artifact is None or not is_token(self._artifact.abi):
+            return ""
+        symbol = self._get_own_symbol() if _is_number(field) else ""
+        return f"5 {symbol}, or 1000 in its smallest units" if symbol else "1000 or 5e18"
 
     def pick_address(self, field: Input, *, is_list: bool) -> None:
         def take(key: str | None) -> None:
@@ -335,12 +358,13 @@ class ContractDesk(ContractForm):
         in_ether = is_in_ether(self.app.ledger)
         if is_amount(parameter) and self._artifact is not None and counts_coins(self._artifact.abi):
             return "write 5 ether, not 5" if in_ether else "write 5 CR, not 5"
-        token = self._get_own_token() if is_amount(parameter) else None
-        if token and token.decimal_count and token.symbol.isalpha() and not is_unit(token.symbol):
-            return f"write 5 {token.symbol}, not 5"
+        if is_amount(parameter) and (symbol := self._get_own_symbol()):
+            return f"write 5 {symbol}, not 5"
         time_hint = find_time_hint(parameter.name, self._now_s) if _is_number(parameter) else ""
         if not time_hint and in_ether and str(parameter.type) == "uint256":
             return "1000, 1.5 ether or 7 days"
+        if not time_hint and (examples := self._get_token_examples(parameter)):
+            return get_placeholder(parameter.type, parameter.name, examples)
         return time_hint or super().get_hint(parameter)
 
     # Trying and sending ----------------------------------------------------------------------------------------------
@@ -372,7 +396,7 @@ class ContractDesk(ContractForm):
                 own = next((artifact for artifact in self._library.own.values() if artifact is self._artifact), None)
                 if isinstance(action, Create) and own is not None:
                     for artifact in (own, *list_products(own, self._library.own.values())):
-                        self.app.submit(PublishContract(self.app.payments.node, encode_json(artifact.to_json())))
+                        self.app.submit(build_publication(self.app.payments.node, artifact))
         except ChainroomError as error:
             self.answer(describe_error(error), "bad")
         finally:

@@ -23,7 +23,7 @@ from app.base.models import Tone
 from app.base.text import clean
 from app.run.contracts.call_units import EXAMPLES
 from app.run.contracts.quantities import Quantity
-from app.run.contracts.values import get_placeholder, iter_fields, name_type
+from app.run.contracts.values import get_placeholder, is_quoted, iter_fields, name_type
 from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
@@ -83,6 +83,7 @@ class ContractForm(Vertical):
     ContractForm #form-args Horizontal { height: 1; margin-bottom: 1; }
     ContractForm #form-args Horizontal.-counted { margin-bottom: 0; }
     ContractForm #form-args .counts { height: auto; padding-left: 2; color: $muted; }
+    ContractForm #form-args .quoted { display: none; height: auto; padding-left: 2; color: $warning; }
     ContractForm #form-args Label {
         width: 24; max-width: 60%; padding-right: 1; color: $muted; text-wrap: nowrap; text-overflow: ellipsis;
     }
@@ -207,6 +208,9 @@ class ContractForm(Vertical):
             if quantity is not None:
                 row.add_class("-counted")
                 rows.append(Static(f"counts {quantity.meaning}", classes="counts", markup=False))
+            elif str(parameter.type) == "string":
+                verb = "count" if function.reads_only else "will be stored"
+                rows.append(Static(f"The quotation marks {verb} as part of the text.", classes="quoted"))
         if function.mutability == "payable":
             value = typed[-1] if len(typed) > len(fields) else ""
             rows.append(
@@ -221,6 +225,7 @@ class ContractForm(Vertical):
         container = self.query_one("#form-args", Vertical)
         await container.remove_children()
         await container.mount(*rows)
+        self._show_quotation_hints()
         self.query_one("#form-title", Static).update(describe_function(function))
         self.query_one("#form-ask").display = function.reads_only
         self.query_one("#form-try").display = self.query_one("#form-send").display = not function.reads_only
@@ -240,6 +245,17 @@ class ContractForm(Vertical):
         if self._chosen is not None:
             for field, hint in zip(self._get_inputs(), self._list_hints(self._chosen), strict=False):
                 field.placeholder = hint
+
+    @on(Input.Changed)
+    def _show_quotation_hints(self) -> None:
+        """Warn below each string that is typed in quotation marks, as other tools require."""
+        for row, below in pairwise(self.query_one("#form-args").children):
+            if below.has_class("quoted"):
+                field = next(iter(row.query(Input)), None)  # a row that is being replaced has none
+                below.display = field is not None and is_quoted(field.value)
+                row.set_class(below.display, "-counted")
+                if below.display and row.has_focus_within:
+                    self.call_after_refresh(below.scroll_visible, animate=False)
 
     def on_descendant_focus(self, event: events.DescendantFocus) -> None:
         """Keep in view what the focused field counts, which is on the line below it."""

@@ -224,3 +224,22 @@ async def test_each_tokens_form_suggests_its_own_symbol(start_still):
         deployed.choose(deployed.count - 2)
         await person.settle()
         assert "write 5 PZZ, not 5" in app.get_text()
+
+
+async def test_a_tokens_form_recommends_no_coins_and_warns_of_quotation_marks(start_still):
+    async with start_still(scenario="token-launch", seconds=30) as (app, pilot):
+        person = Person(app, pilot)
+        await open_transfer_of_own_tokens(person, ("Pizza", "PZZ"))
+        answer = await person.press("try", "address(99)", "max")
+        assert "such as 5 PZZ" in answer
+        assert "CR" not in answer
+
+        await person.paste_artifact(TWO, choose=0)
+        person.view.show_panel("use")
+        await person.choose("")
+        person.view.query_one("#form-args Input").focus()
+        hint = "The quotation marks will be stored"
+        await pilot.press('"', "a", '"')
+        await app.wait_until(lambda: hint in app.get_text())
+        await pilot.press("backspace")
+        await app.wait_until(lambda: hint not in app.get_text())
