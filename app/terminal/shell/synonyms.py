@@ -134,7 +134,7 @@ SYNONYMS: Final = {
     "Debug": "debugger, trace, revert, step through, opcodes, breakpoint, stack, storage, failed",
     # What only a search finds
     "classroom": FULL_BLOCKS,
-    "traffic 8/s": FULL_BLOCKS,
+    "traffic 8/s": f"flood, {FULL_BLOCKS}",  # after the run in which it fills them
     "Lesson: Transaction fees": FULL_BLOCKS,
     "Glossary: Lost recovery phrase": "lose my words, lost my words, forgot my words, what if I lose my words, "
     "lose my recovery phrase, lose my seed phrase, lost my seed phrase, lose my key, lost my key, lose my wallet, "
