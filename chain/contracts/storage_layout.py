@@ -12,7 +12,7 @@ Source: Vyper documentation, "Storage Layout"; Solidity documentation, "Layout o
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple
 
 from chain.contracts.artifact import Artifact, Variable
@@ -36,6 +36,8 @@ class Word:
     size: int = WORD_BYTES
     """Size in bytes."""
     slots: int = 1
+    interface: str = field(default="", compare=False)
+    """For an address in Vyper, the interface that it is declared as."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,7 +167,7 @@ class _Vyper:
             return self._parse_struct(kind, depth)
         if kind.startswith("HashMap[") and kind.endswith("]"):
             key, value = _split(kind[8:-1])
-            return Map(key, self.parse(value, depth + 1))
+            return Map("address" if self._is_interface(key) else key, self.parse(value, depth + 1))
         if kind.startswith("DynArray[") and kind.endswith("]"):
             row = self._build_row(*_split(kind[9:-1]), depth)
             return List(row, 1 + row.slots)
@@ -176,7 +178,11 @@ class _Vyper:
             raise _refuse(kind)
         if kind in self._flags:
             return Word("uint256")
-        return Word(kind if _ELEMENTARY.fullmatch(kind) else "address")  # all others are interfaces
+        return Word("address", interface=kind) if self._is_interface(kind) else Word(kind)
+
+    def _is_interface(self, kind: str) -> bool:
+        """Interfaces may be imported, so any name that is nothing else is taken for one."""
+        return kind.isidentifier() and kind not in self._flags and not _ELEMENTARY.fullmatch(kind)
 
     def _parse_struct(self, name: str, depth: int) -> Struct:
         members = list[StructMember]()

@@ -50,6 +50,8 @@ class StorageValue(NamedTuple):
     """Byte offset in the word."""
     size: int = WORD_BYTES
     """Size in bytes."""
+    interface: str = ""
+    """For an address in Vyper, the interface that it is declared as."""
 
 
 class _Region(NamedTuple):
@@ -179,7 +181,7 @@ class StoragePlaces:
 
     def _descend(self, path: Path, shape: Shape, relative: int, offset: int) -> list[StorageValue]:
         if isinstance(shape, Word):
-            return [StorageValue(path, shape.kind, offset, shape.size)]
+            return [StorageValue(path, shape.kind, offset, shape.size, shape.interface)]
         if isinstance(shape, Text):
             return self._descend_text(path, shape, relative)
         if isinstance(shape, Map):

@@ -221,7 +221,7 @@ def _build_unknown(slot: int, word: int) -> Row:
 
 def _build_row(variable: StorageValue, slot: int, words: dict[int, int], holders: Holders, enums: Enums) -> Row:
     value = describe_value(variable, words[slot], holders, enums)
-    kind = variable.kind
+    kind = variable.interface or variable.kind
     if kind == "text length":
         value = _read_text(slot, words)
         kind = "text"

@@ -199,3 +199,11 @@ def test_layouts_round_trip_through_the_native_format() -> None:
     again = read_artifact(json.dumps(ledger.to_json()).encode())
     assert read_layout(again) == read_layout(ledger) != Layout(())
     assert Variable("open", "t_bool", 0, 16) in again.variables
+
+
+def test_a_variable_of_an_interface_is_an_address_that_keeps_its_type() -> None:
+    path = "/home/a b/IERC20.vyi"
+    slots = StoragePlaces(read_layout(build([("held", f"HashMap[{path}, {path}[2]]", 0)])))
+    slots.try_keys([A_WORD])
+    [value] = slots.find(compute_keccak_word(bytes(32) + A_WORD))
+    assert (value.path[1].kind, value.kind, value.interface) == ("address", "address", "IERC20")

@@ -3,14 +3,16 @@
 from pathlib import Path
 from typing import Any
 
+import numpy as np
 import pytest
 
+from app.base.cells import shorten_cell
 from app.base.entities import Entity
 from app.base.formatting import format_coins
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
 from app.views.explorer.address import build_address_page
-from app.views.explorer.block import build_block_page
+from app.views.explorer.block import build_block_page, build_nodes_table
 from app.views.explorer.events import build_event_page
 from app.views.explorer.light_client import check_seal
 from app.views.explorer.model import Page
@@ -24,7 +26,7 @@ from chain.ledger.actions import Batch, Call, Commit, Create, Deposit, Transfer,
 from chain.ledger.multisig import build_policy
 from chain.ledger.transaction import SignedTransaction, Transaction
 from chain.scenario import build, load_scenario
-from chain.units import MINUTE, Address, Hash, TimeUs
+from chain.units import DAY, MINUTE, Address, Hash, TimeUs
 
 ROOT = Path(__file__).resolve().parents[4]
 WHO = Address(b"w" * 20)
@@ -147,3 +149,11 @@ def test_pages_and_explanations_work_under_every_protocol(protocol: str) -> None
         assert copy.get_opinion(0).rule
         assert {wagon.state for wagon in build_figure(copy, holders, 1).wagons} == {"broken"}
         assert build_cost(copy, 0, simulation.now_us)
+
+
+def test_arrivals_keep_their_milliseconds_after_the_first_day(simulation: Any) -> None:
+    world = simulation.world
+    at_us = TimeUs(12 * DAY)
+    table = build_nodes_table(world, Hash(bytes(32)), np.full(world.node_count, at_us), at_us, at_us)
+    column = table.columns[2]
+    assert shorten_cell(table.build_row(0)[2].text, column.width, column.kind) == "day 12 00:00:00.000"

@@ -13,6 +13,7 @@ from app.run.sharing import read_line, write_line
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
 from app.terminal.views.contracts.source_area import EXAMPLES, SourceArea
+from app.views.contracts.compiler import is_compiler_installed
 from chain.contracts.library import load_artifact
 from chain.units import COIN
 from tests.app.views.contracts.built_projects import SOURCE, build_with_foundry
@@ -140,3 +141,16 @@ async def test_an_artifact_of_foundry_opens_with_the_sources_of_its_project(star
         await pilot.press("enter")
         await app.wait_until(lambda: "Ledger" in contracts.get_library().own)
         assert contracts.get_library().own["Ledger"].source == SOURCE
+
+
+@pytest.mark.skipif(not is_compiler_installed(), reason="needs the Vyper compiler")
+async def test_a_vyper_file_for_another_version_is_opened_with_a_note(start_still, library, tmp_path):
+    file = tmp_path / "Favorites.vy"
+    file.write_text("# pragma version 0.4.1\nnumber: public(uint256)\n", encoding="utf-8")
+    async with start_still(size=(80, 24), seconds=0) as (app, pilot):
+        await pilot.press("5", "L")
+        await app.wait_until(lambda: isinstance(app.screen, ArtifactDialog))
+        app.screen.query_one(Input).value = str(file)
+        await pilot.press("enter")
+        await app.wait_until(lambda: "Compiled with vyper" in app.get_text())
+        assert list(library.own) == ["Favorites"]
