@@ -145,9 +145,13 @@ def _describe_dead_ends(
     payees: list[Address], effects: Effects, holders: AddressNames, asset: str
 ) -> dict[Address, str]:
     """Return a sentence for each recipient from which nothing may ever come back."""
+    has_run = effects.gas_used is not None  # a token's transfer runs code, and so does a payment from Ethereum's tools
+    outcome = "You get nothing in return for a plain payment"
+    if not has_run:
+        outcome = "Its code won't run for a plain payment. You get nothing in return"
     texts = {
-        contract: f"{holders.describe(contract)} is a contract. You get nothing in return for a plain payment, and the "
-        f"{asset} may be stuck there for good. Call one of its functions instead."
+        contract: f"{holders.describe(contract)} is a contract. {outcome}, and the {asset} may be stuck there for "
+        "good. Call one of its functions instead."
         for contract in effects.keepers
     }
     if NOBODY in payees and not effects.failure:

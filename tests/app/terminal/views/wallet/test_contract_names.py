@@ -22,6 +22,13 @@ async def deploy_waffle(player: Player) -> Address:
     return get_holders(player.app, player.app.world).contracts.list_all()[-1].address
 
 
+async def test_the_review_says_that_a_plain_payment_runs_no_code(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path, (80, 24)) as player:
+        await deploy_waffle(player)
+        await player.pay("Waffle (token)", "1")
+        await player.see("Its code won't run")
+
+
 async def test_send_takes_only_the_whole_name_and_warns_as_of_a_stranger(tmp_path: Path) -> None:
     async with play_with_coins(tmp_path, (120, 36)) as player:
         token = await deploy_waffle(player)
