@@ -3,7 +3,7 @@
 import asyncio
 import json
 from collections import Counter
-from collections.abc import Generator, Iterable, Iterator
+from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from itertools import product
 from typing import Any, Final, TypeVar
@@ -17,6 +17,7 @@ from app.run.session import Session
 from app.terminal.shell.dialogs import TextDialog
 from app.terminal.shell.experiments import as_experiment
 from app.terminal.shell.program import Program
+from app.terminal.timeline.experiment_progress import ExperimentProgress
 from app.terminal.views.explorer.entity import EntityPage
 from app.terminal.views.explorer.safety import SafetyChart
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -74,14 +75,15 @@ async def sample_futures(app: WalletProgram) -> None:
         steps = list_steps(session.simulation.world, payment, at_us)
         if moments := [TimeUs(step.time_us) for step in steps if step.reached in SAMPLED]:
             app.show_notice(f"Running {COUNT} futures from each of {plural(len(moments), 'moment')}.")
-            tasks = (
+            tasks = [
                 Future(document=document, at_us=moment, until_us=TimeUs(moment + span_us), number=n, payment=payment.id)
                 for moment in moments
                 for n in range(COUNT)
-            )
+            ]
             samples = get_samples(session.simulation.world)[payment.id] = {}
-            outcomes = await _sample_payment(samples, page.query_one(SafetyChart), tasks)
-            count = COUNT * len(moments)
+            count = len(tasks)
+            with ExperimentProgress(app, FUTURES, _describe_futures(0, count)).running() as progress:
+                outcomes = await _sample_payment(samples, page.query_one(SafetyChart), tasks, progress)
             if reservations := describe_reservations(outcomes, count):
                 app.show_notice(join_sentences(f"{count} futures were simulated.", *reservations), "warning")
             return
@@ -92,11 +94,15 @@ async def sample_futures(app: WalletProgram) -> None:
     setup = f"Simulated: this run, continued from {format_clock_seconds(at_us)} to {format_clock_seconds(until_us)}."
     left_out = describe_left_out(session.simulation.world, later)
     found = []
-    with _report_progress(session, FUTURES, f"Simulating {COUNT} futures: 0 finished."):
+    with (
+        _expect_result(session, FUTURES),
+        ExperimentProgress(app, FUTURES, _describe_futures(0, COUNT)).running() as progress,
+    ):
         app.show()
         while (facts := await _take_next(results)) is not None:
             found.append(facts)
-            session.progress[FUTURES] = f"Simulated {len(found)} of {COUNT} futures."
+            progress.report(_describe_futures(len(found), COUNT))
+        progress.report(f"All {COUNT} futures have finished. Replaying the run to sum up.")
         build_start = await run_beside(open_run, document, at_us)
         start = await run_beside(build_start)
     summary = summarize(start, found, until_us)
@@ -107,6 +113,12 @@ async def sample_futures(app: WalletProgram) -> None:
         app.show_notice(f"{answer} The chart for that run is in the Lab.", is_answer=True)
         return
     app.push_screen(TextDialog("A hundred futures", text, draw_fan(summary), file_name="futures.txt"))
+
+
+def _describe_futures(done: int, count: int) -> str:
+    if done:
+        return f"Simulated {done} of {count} futures."
+    return f"Simulating {count} futures: 0 finished. Replaying the run first."
 
 
 async def _take_next(results: Iterator[R]) -> R | None:
@@ -125,10 +137,9 @@ async def _take_next(results: Iterator[R]) -> R | None:
 
 
 @contextmanager
-def _report_progress(session: Session, experiment: str, text: str) -> Iterator[None]:
-    """Let the Lab show an experiment's progress. Meanwhile, its result is what will be true if it never ends."""
+def _expect_result(session: Session, experiment: str) -> Iterator[None]:
+    """While an experiment runs, its result is what will be true if it never ends."""
     session.results[experiment] = STOPPED
-    session.progress[experiment] = text
     try:
         yield
     except WorkInterrupted as error:
@@ -139,7 +150,7 @@ def _report_progress(session: Session, experiment: str, text: str) -> Iterator[N
 
 
 async def _sample_payment(
-    samples: dict[int, tuple[int, int]], chart: SafetyChart, tasks: Iterable[Future]
+    samples: dict[int, tuple[int, int]], chart: SafetyChart, tasks: list[Future], progress: ExperimentProgress
 ) -> Counter[str]:
     """Update the payment's chart with the number of futures that reverse it. Return how often each fact was true."""
     results = work_on(tasks, run_sample)
@@ -149,6 +160,7 @@ async def _sample_payment(
         outcomes.update(facts)
         lost, count = samples.get(time_us, (0, 0))
         samples[time_us] = lost + ("reversed" in facts), count + 1
+        progress.report(_describe_futures(sum(done for _, done in samples.values()), len(tasks)))
         chart.renew()
     return outcomes
 
@@ -191,7 +203,8 @@ async def enlarge_blocks(app: Program) -> None:
     ]
     results = work_on(trials, compute_result)
     rows = []
-    with _report_progress(session, SIZES, f"Simulating {plural(len(trials), 'network')}: 0 finished."):
+    session.progress[SIZES] = f"Simulating {plural(len(trials), 'network')}: 0 finished."
+    with _expect_result(session, SIZES):
         app.show()
         while (result := await _take_next(results)) is not None:
             rows.append(result.row)

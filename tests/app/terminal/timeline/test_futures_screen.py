@@ -11,7 +11,8 @@ from textual.widgets import Input
 
 from app.terminal.shell.dialogs import TextDialog
 from app.terminal.timeline import futures
-from chain.lab.futures import Future
+from app.terminal.widgets.internals import list_notifications
+from chain.lab.futures import Future, open_run
 from tests.helpers.quiet_pilot import in_menu
 
 VIEWS = ("network", "lab")
@@ -74,3 +75,27 @@ async def test_the_lab_explains_an_experiment_that_ran_out_of_memory(start_still
         app.clear_notifications()
         await app.run_command("lab.compare")
         await app.wait_until(lambda: "There is not enough memory" in app.get_text())
+
+
+async def test_a_long_wait_shows_the_time_so_far(start_still: Start, monkeypatch: pytest.MonkeyPatch) -> None:
+    may_begin = threading.Event()
+    may_end = threading.Event()
+
+    def work_late(tasks: Sequence[Future], work: Callable[[Future], tuple[str, ...]]) -> Iterator[tuple[str, ...]]:
+        may_begin.wait(60)
+        yield from map(work, tasks)
+
+    monkeypatch.setattr(futures, "work_on", work_late)
+    monkeypatch.setattr(futures, "open_run", lambda *given: may_end.wait(60) and open_run(*given))
+    monkeypatch.setattr(futures, "COUNT", 2)
+    monkeypatch.setattr("app.terminal.timeline.experiment_progress.QUIET_S", 0)
+    async with start_still((80, 24), seconds=100) as (app, pilot):
+        await pilot.press("H")
+        await app.wait_until(lambda: any("so far" in str(notice.message) for notice in list_notifications(app)))
+        await pilot.press("6")
+        await app.wait_until(lambda: not any("so far" in str(notice.message) for notice in list_notifications(app)))
+        may_begin.set()
+        await app.wait_until(lambda: "All 2 futures have finished" in app.get_text())
+        may_end.set()
+        await app.wait_until(lambda: isinstance(app.screen, TextDialog))
+        assert not app.run_shown.progress
