@@ -167,11 +167,15 @@ def draft_lesson(save: str) -> None:
     from app.cli.run import reopen
     from app.course.catalogue import get_own
     from app.course.draft import write_draft
+    from app.timeline.slides import describe_notes
 
     path = get_own() / f"{Path(save).stem}-draft.toml"
-    text = write_draft(reopen(save), Path(save).stem)
+    replay = reopen(save)
+    text = write_draft(replay, Path(save).stem)
     make_directory(path.parent)
     write_new(path, text.encode(), mode=SHARED_MODE)
+    if warning := describe_notes(replay.document.bookmarks):
+        note(warning)
     note(f"Written to {path}. To play it, run: {name_command('lesson', 'start', path.stem)}")
 
 

@@ -112,16 +112,28 @@ def show_save(save: str, as_json: bool) -> None:
 
 
 def _list_captions(document: "SaveDocument") -> "list[Bookmark]":
-    """Return the captions of a save; none if a later release has written them in another way."""
+    from app.timeline.slides import is_caption
+
+    return [*filter(is_caption, _list_bookmarks(document))]
+
+
+def _list_bookmarks(document: "SaveDocument") -> "list[Bookmark]":
+    """Return the bookmarks of a save; none if a later release has written them in another way."""
     import msgspec
 
-    from app.timeline.slides import is_caption
     from chain.replay import Bookmark
 
     try:
-        return [*filter(is_caption, msgspec.convert(document.get("bookmarks", ()), list[Bookmark]))]
+        return msgspec.convert(document.get("bookmarks", ()), list[Bookmark])
     except msgspec.ValidationError:
         return []
+
+
+def _warn_of_notes(document: "SaveDocument") -> None:
+    from app.timeline.slides import describe_notes
+
+    if warning := describe_notes(_list_bookmarks(document)):
+        note(warning)
 
 
 @saves.command("export", short_help="Copy a saved run to a file.")
@@ -162,12 +174,14 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
         else:
             data = build_png(text) if suffix == ".png" else text.encode()
             write_file(target, data, Request.FORCE if force else None)
+        if suffix == ".html":  # the other formats leave the notes out
+            _warn_of_notes(document)
     else:
         target = _export_run(name, target, force)
     if target.suffix.lower() not in ("", ".json", *FORMATS):
         note(
-            f"{target.name} is a save file, including any speaker notes. chainroom can't convert runs to "
-            f"{target.suffix}. For a picture, use .png or .svg; for a printable handout, use .html."
+            f"{target.name} is a save file. chainroom can't convert runs to {target.suffix}. "
+            "For a picture, use .png or .svg; for a printable handout, use .html."
         )
     print_text(f"exported to {target}", target)
 
@@ -176,6 +190,8 @@ def _export_run(name: str, target: Path, force: bool) -> Path:
     """Export a save without keys. An automatic one takes its class along, while a named one is for sharing."""
     from app.cli.sources import open_saves_for
     from app.run.saves import transfer
+    from app.run.saves.states import read_run
+    from chain.errors import ChainroomError
 
     found = open_saves_for(name)
     record = transfer.find_saved_class(found, name)
@@ -184,6 +200,8 @@ def _export_run(name: str, target: Path, force: bool) -> Path:
     if record is not None:
         content = "the class's names and answers, but no keys" if is_automatic else "no answers and no keys"
         note(f"The file has {content}. To move the class to another computer, add --with-keys.")
+    with suppress(ChainroomError):  # a save of a newer release is copied without being understood
+        _warn_of_notes(read_run(found, name))
     return target
 
 
@@ -212,7 +230,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     with suppress(MissingFile):
         find_journal(found.directory)
         note("Another copy of chainroom is running. To include its unsaved changes in the export, quit it first.")
-    read_run(found, name)  # says what is wrong with the save
+    document = read_run(found, name)  # says what is wrong with the save
     record = find_saved_class(found, name, is_wanted=True)
     if record is None:
         raise click.ClickException(f"No one has joined the run {name}, so it has no keys.")
@@ -220,6 +238,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     target, count = export_class(found, name, target, record, keys=_open_keys(), password=secret, overwrite=force)
     keys = plural(count, "key")
     note(f"The file contains the whole class {record.title} with its answers, and {keys} encrypted with your password.")
+    _warn_of_notes(document)
     return target
 
 

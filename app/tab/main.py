@@ -311,6 +311,7 @@ async def _save(app: "ChainroomApp") -> None:
             if path.is_file() and not path.name.endswith((".lock", ".tmp", ".voters", SUFFIX)):
                 archive.write(path, path.relative_to(get_home()))
     send_file("chainroom.zip", content.getvalue())
+    app.show_notice("The file contains your wallets and saved runs, including any speaker notes.", is_answer=True)
 
 
 def hand_in(set_target: str) -> None:

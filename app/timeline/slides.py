@@ -15,6 +15,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from app.base.formatting import plural
 from app.base.storage.accounts import WalletAccount
 from app.run.lesson_records import read_record
 from app.run.playback import LONGEST_TICK_S
@@ -48,6 +49,12 @@ def is_caption(bookmark: Bookmark) -> bool:
 def hide_notes(bookmarks: Iterable[Bookmark]) -> list[Bookmark]:
     """Return bookmarks for an audience. Earlier releases kept a lesson's record in the note, which has to stay."""
     return [bookmark if read_record(bookmark) else replace(bookmark, note="") for bookmark in bookmarks]
+
+
+def describe_notes(bookmarks: Iterable[Bookmark]) -> str:
+    """Return the warning for a file with these bookmarks; empty if they have no speaker notes."""
+    count = sum(bool(bookmark.note) and read_record(bookmark) is None for bookmark in bookmarks)
+    return f"The file contains {plural(count, 'speaker note')}, which anyone who gets it can read." if count else ""
 
 
 def list_slides(session: Session) -> list[Bookmark]:

@@ -28,6 +28,7 @@ NO_EXPERIMENT: Final = (
 EXPERIMENTS: Final = ("lab", "tamper")
 """The screens whose content is more than a selection."""
 NO_SCREEN: Final = "Captions can't be linked to this page, so yours will appear on whichever screen is open."
+CONTACTS: Final = "In chainroom watch and in exports, your contacts appear as addresses. A memo can name the payee."
 
 
 def ask_caption(app: WalletProgram) -> None:
@@ -114,14 +115,15 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
     name = bookmark.name if is_caption(bookmark) else ""
     fields = [Field("name", "caption", name, "what the audience reads", max_length=CAPTION_LETTERS)]
     if not app.is_presenting:
-        hint = "only for you: presenter mode hides it"
+        hint = "presenter mode hides it; a shared save shows it"
         fields.append(Field("note", "note", bookmark.note, hint, is_optional=True, max_length=NOTE_LETTERS))
     others = [
         FormButton("Remove", remove, tooltip="Delete this mark and its caption."),
         FormButton("Add another", add_another, tooltip="Save this caption and write the next for the same moment."),
     ]
     title = f"Bookmark at {format_clock(bookmark.time_us)}"
-    form = Form(title, _describe(session, bookmark, location), fields, "Save", act=save, others=others)
+    lead = _describe(session, bookmark, location) + (f"\n\n{CONTACTS}" if app.wallets.contacts else "")
+    form = Form(title, lead, fields, "Save", act=save, others=others)
     form.main.tooltip = "Save the caption with this bookmark."
     return form
 

@@ -3,6 +3,7 @@
 The presenter reads that it follows only on the screens that are listed here. Any other gets a warning.
 """
 
+import re
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -10,15 +11,19 @@ from msgspec.structs import replace
 from app.base.entities import Entity
 from app.terminal.timeline.locations import PAGES, can_show, find_selection, get_stage, name_screen, put_account
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.internals import render_screen
 from app.timeline.locations import Location, read_location, write_subject
 from app.timeline.projection import Projection
 from app.timeline.slides import count_reached, list_slides
 
 FOLLOWS: Final = "The projector follows, except for selections and tabs."
+NO_CONTACTS: Final = "The projector follows, but shows your contacts as addresses."
 NO_PAGE: Final = "The projector can't show this page."
 NO_DIALOG: Final = "The projector can't show this dialog."
 NO_RESULT: Final = "The projector can't show this experiment or its result."
 NO_NODE: Final = "The projector doesn't follow your choice of node."
+LEAST_LETTERS: Final = 3
+"""How much of a shortened name must be left to recognize it."""
 
 MIRRORED: Final = {
     "network": "",
@@ -68,7 +73,22 @@ def build_projection(app: WalletProgram) -> Projection:
 
 def describe_projector(app: WalletProgram) -> str:
     """Return whether the audience sees the presenter's screen: ``FOLLOWS``, or a warning."""
-    return _find_difference(app) or (NO_DIALOG if app.screen.is_modal else FOLLOWS)
+    if difference := _find_difference(app):
+        return difference
+    if app.screen.is_modal:
+        return NO_DIALOG
+    return NO_CONTACTS if _shows_contact(app) else FOLLOWS
+
+
+def _shows_contact(app: WalletProgram) -> bool:
+    """Return whether a contact's name is on screen. Any widget may show one, so this reads what is painted."""
+    if not app.wallets.contacts:
+        return False
+    rows = [strip.text for strip in render_screen(app.screen)]
+    text = "\n".join(row for row in rows if FOLLOWS not in row and NO_CONTACTS not in row)
+    names = [contact.label for contact in app.wallets.contacts if contact.label[:LEAST_LETTERS].rstrip() in text]
+    shortened = [f"{name[:end].rstrip()}…" for name in names for end in range(LEAST_LETTERS, len(name))]
+    return any(re.search(rf"(?<!\w){re.escape(name)}(?!\w)", text) for name in (*names, *shortened) if name in text)
 
 
 def _find_difference(app: WalletProgram) -> str:

@@ -3,8 +3,10 @@
 import re
 from pathlib import Path
 
+import pytest
 from click.testing import CliRunner
 
+from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.course.catalogue import find_lesson
 from app.course.solving import solve
@@ -46,6 +48,16 @@ def test_keeps_captions_as_text() -> None:
     page = build_handout(record_run(Bookmark(TimeUs(SECOND), "Who \u202e<b>wins</b>?", "ask &\x1b wait")))
     assert "<b>Who &lt;b&gt;wins&lt;/b&gt;?</b>" in page
     assert "ask &amp; wait" in page
+
+
+@pytest.mark.parametrize("note", ["Pelican", ""])
+@pytest.mark.parametrize("suffix", [".html", ".json", ".pdf", ".csv"])
+def test_an_export_says_so_if_it_contains_speaker_notes(tmp_path: Path, monkeypatch, suffix: str, note: str) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    Saves(tmp_path / "saves").write("talk", record_run(Bookmark(TimeUs(SECOND), "bookmark 1", note)))
+    target = tmp_path / f"shared{suffix}"
+    result = CliRunner().invoke(cli, ["saves", "export", "talk", str(target)])
+    assert ("speaker note" in result.stderr) == (b"Pelican" in target.read_bytes())
 
 
 def test_a_run_without_bookmarks_has_a_scene_at_its_end() -> None:

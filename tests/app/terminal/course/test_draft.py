@@ -24,7 +24,9 @@ async def test_a_run_with_bookmarks_becomes_a_lesson_that_can_be_played(tmp_path
         Bookmark(begins[1], "bookmark 2"),
     )
     Saves(tmp_path / "saves").write("money", record(played.session.simulation, marks))
-    assert CliRunner().invoke(cli, ["lesson", "draft", "money"]).exit_code == 0
+    drafted = CliRunner().invoke(cli, ["lesson", "draft", "money"])
+    assert drafted.exit_code == 0
+    assert "contains 1 speaker note," in drafted.stderr
     checked = CliRunner().invoke(cli, ["lesson", "check", "money-draft"])
     assert checked.exit_code == 0, checked.output
     draft = find_lesson("money-draft")

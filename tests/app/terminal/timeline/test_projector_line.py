@@ -13,7 +13,7 @@ from app.terminal.menu import build_menu
 from app.terminal.shell.dialogs import SUBMIT_KEY
 from app.terminal.shell.menu import list_commands
 from app.terminal.timeline.locations import find_selection, get_stage, show_location
-from app.terminal.timeline.projector import FOLLOWS, NO_DIALOG, NO_PAGE
+from app.terminal.timeline.projector import FOLLOWS, NO_CONTACTS, NO_DIALOG, NO_PAGE
 from app.terminal.widgets.top_line import TopLine
 from app.timeline.locations import Location, write_subject
 from chain.contracts.library import load_artifact
@@ -154,3 +154,17 @@ async def test_a_projector_that_comes_late_has_the_layout_of_an_earlier_caption(
             await presenter.press("1")
             await presenter.see(FOLLOWS)
             await projector.until(lambda: find_selection(projector.app).layout == layout)
+
+
+async def test_the_presenter_learns_that_contacts_appear_as_addresses(tmp_path):
+    async with play_with_coins(tmp_path, (80, 24), views=("wallet", "lab")) as presenter, watch(presenter):
+        name = "The bakery at the corner of the square"
+        presenter.app.wallets.address_book.add(name, "cr1qh4rs7cn68pv9639j0ugayqyhgd70afswzju05m")
+        await presenter.see(FOLLOWS)
+        await presenter.pay(name, "5")
+        await presenter.sign()
+        await presenter.see(NO_CONTACTS)
+        await presenter.press("6")
+        await presenter.see(FOLLOWS)
+        await presenter.press(*in_menu("Bookmark"))
+        await presenter.see("your contacts appear", "a shared save shows it")
