@@ -5,7 +5,6 @@ from contextlib import nullcontext
 from typing import Any
 
 import click
-import msgspec
 
 from app.base.formatting import format_amount, plural
 from app.base.storage.errors import ExistingSave
@@ -40,6 +39,7 @@ from app.cli.sources import (
 from app.cli.traces import print_trace, printing_trace, read_request, trace_options
 from app.run.destroying import Request, write_save
 from app.run.faults.syntax import add_faults, write_fault
+from app.run.faults.traffic_words import count_skipped
 from app.run.faults.verdict_words import describe_failures, describe_notes, format_seconds, name_liveness, name_safety
 from app.run.saves.starting import name_chain
 from app.run.sharing import is_line
@@ -50,7 +50,8 @@ from chain.errors import InvalidReplay
 from chain.lab.finality_words import CORRECTIONS
 from chain.replay import Replay, record
 from chain.scenario import build
-from chain.simulation.commands import AnyFault
+from chain.simulation.commands import Traffic
+from chain.simulation.fault_record import ActiveFault
 from chain.simulation.report import compute_report, compute_verdict
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -175,14 +176,13 @@ def print_report(report: dict[str, Any], world: World) -> None:
             ),
             ("supply", f"{format_amount(report['supply'], world.setup.ledger)} {COIN_SYMBOL}"),
             ("energy", _describe_energy(report)),
-            *(("fault", _describe_fault(fault)) for fault in report["faults"]),
+            *(("fault", _describe_fault(world, *pair)) for pair in zip(world.faults, report["faults"], strict=True)),
             ("digest", report["digest"]),
         ]
     )
 
 
-def _describe_fault(found: dict[str, Any]) -> str:
-    fault = write_fault(msgspec.convert(found["fault"], AnyFault))
+def _describe_fault(world: World, fault: ActiveFault, found: dict[str, Any]) -> str:
     wait_s = f"{found['block_wait_seconds']:.0f}"
     stood = f"{plural(found['off_best_chain'], 'node')} on another branch, up to {wait_s} s without a canonical block"
     recovery = found["recovery_seconds"]
@@ -191,7 +191,9 @@ def _describe_fault(found: dict[str, Any]) -> str:
         after = f"block production recovered after {recovery:.1f} s"
     else:
         after = "not recovered" if is_over else "still active"
-    return f"{fault}: {stood} during the fault; {after}"
+    if isinstance(fault.command, Traffic):
+        stood = f"{plural(count_skipped(world, fault), 'payment')} skipped, {stood}"
+    return f"{write_fault(fault.command)}: {stood} during the fault; {after}"
 
 
 def _show(value: float | None, unit: str) -> str:

@@ -11,6 +11,7 @@ to three others and commits to it on the chain. Other members see only the commi
 """
 
 from array import array
+from bisect import bisect_left
 from functools import lru_cache
 from itertools import accumulate
 from typing import Annotated, Final, Self
@@ -53,7 +54,7 @@ class TrafficParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True,
     """The ``[traffic]`` table of a scenario."""
 
     rate_per_s: Annotated[float, Meta(ge=0, le=10_000)] = 0.0
-    """Payments per virtual second."""
+    """Payments that people try to make per virtual second."""
     people: Annotated[int, Meta(ge=2, le=100_000)] = 24
     """Number of people who pay each other."""
     skew: Annotated[int, Meta(ge=0, le=3)] = 1
@@ -91,9 +92,11 @@ class People(Actor):
         self.skipped = 0
         """Number of payments skipped for lack of money, too many pending ones, or an offline node."""
         self.unsent_us = array("q")
-        """When payments were skipped, unless the payer simply lacked the amount. Only Analytics reads this."""
+        """When payments were skipped, unless the payer simply lacked the amount. Only reports read this."""
         self.waiting_since_us = array("q")
         """For each of them, when the payer's oldest pending payment was sent, or NOT_WAITING."""
+        self._unaffordable_us = array("q")
+        """When the other payments were skipped."""
         self._seed = seed
         self._count = 0
         self._generation = 0
@@ -106,7 +109,13 @@ class People(Actor):
         other = super().copy()
         other.unsent_us = self.unsent_us[:]
         other.waiting_since_us = self.waiting_since_us[:]
+        other._unaffordable_us = self._unaffordable_us[:]
         return other
+
+    def count_skipped(self, since_us: int, until_us: int) -> int:
+        """Return how many payments were skipped from one time up to, but not including, another."""
+        lists = self.unsent_us, self._unaffordable_us
+        return sum(bisect_left(times_us, until_us) - bisect_left(times_us, since_us) for times_us in lists)
 
     def set_rate(self, world: World, per_1000_s: int) -> None:
         """Change the rate from now on. Redrawing the waiting time is exact because it is memoryless."""
@@ -150,6 +159,8 @@ class People(Actor):
             signer = self.signers[payer]
             if world.view(node).get_account_state().get_account(signer.address).balance >= amount:
                 self._note_unsent(world, signer.find_oldest_pending_us())
+            else:
+                self._unaffordable_us.append(world.now_us)
         elif world.submit_transaction(node, signed) is None and not world.access.is_allowed(
             Right.SEND, signed.sender, world.now_us
         ):

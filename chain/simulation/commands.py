@@ -201,7 +201,7 @@ class Redraw(BaseCommand, frozen=True):
 
 
 class SetTraffic(BaseCommand, frozen=True):
-    """Set the rate of payments between people, per 1000 virtual seconds; 0 stops them."""
+    """Set how many payments people try to make per 1000 virtual seconds; 0 stops them."""
 
     per_1000_s: int
 

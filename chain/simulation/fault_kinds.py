@@ -393,17 +393,17 @@ class Churn(LocalFault, frozen=True):
 
 
 class Traffic(PassingFault, frozen=True):
-    """Set the rate of payments between people, per second."""
+    """Set how many payments people try to make per second."""
 
     per_s: Annotated[int, msgspec.Meta(ge=0, le=10_000)] = 8
 
-    EFFECT = "people pay each other {per_s} times a second"
+    EFFECT = "people try to pay {per_s} times a second"
     ENDING = "people pay each other as before"
     FORMS: ClassVar = {"per_s": "{}/s"}
 
     def describe_effect(self, is_over: bool) -> str:
         if self.per_s == 1 and not is_over:
-            return "people pay each other once a second"
+            return "people try to pay once a second"
         return super().describe_effect(is_over)
 
     def find_refusal(self, world: World) -> str | None:

@@ -39,9 +39,9 @@ ENDINGS: Final[dict[type[c.FaultCommand], str]] = {
 """When a fault ends. Others are told with their ``ENDING``."""
 
 _TRAFFIC: Final = Sentences(
-    "{who} set the traffic to {rate}",
-    "The traffic is now {rate}",
-    "Set the traffic to {rate}",
+    "{who} had people try to make {rate}",
+    "People now try to make {rate}",
+    "Have people try to make {rate}",
 )
 _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
     c.RequestCoins: Sentences(

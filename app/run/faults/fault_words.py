@@ -9,10 +9,11 @@ from app.base.formatting import FULL_CELLS, join_names, name_node, to_sentence
 from app.run.advice import explain_mistake
 from app.run.faults.side_words import describe_sides
 from app.run.faults.sides import foresee_sides
+from app.run.faults.traffic_words import SKIPPING, describe_spare_room
 from chain.errors import InvalidInput
 from chain.network.placement import BRIDGE, SLUGS
 from chain.network.regions import NAMES
-from chain.simulation.commands import Fault, FaultCommand, Partition, Stop
+from chain.simulation.commands import Fault, FaultCommand, Partition, Stop, Traffic
 from chain.simulation.fault_record import describe_location
 from chain.simulation.faults import get_name
 from chain.simulation.world import World
@@ -40,7 +41,7 @@ VERBS: Final = {
     "stop": Verb("Switch off", "they neither send nor receive", "outage, offline, shut down, kill"),
     "lag": Verb("Slow down", synonyms="delay, latency"),
     "loss": Verb("Lose messages", "messages are lost and must be resent", "drop, packet loss"),
-    "traffic": Verb("Flood with payments", synonyms="spam, load, congestion"),
+    "traffic": Verb("Flood with payments", synonyms="spam, load, congestion, full blocks, stuck, fees"),
     "crash": Verb("Crash", "switched off, and the mempool is lost", "outage"),
     "eclipse": Verb("Surround", "attackers take over the links"),
     "churn": Verb("Connect intermittently", synonyms="let come and go"),
@@ -104,6 +105,8 @@ def preview_fault(world: World, fault: Fault) -> str:
         fault.find_target(world)
         if refusal := fault.find_refusal(world):
             return to_sentence(refusal)
+        if isinstance(fault, Traffic) and fault.per_s:
+            return f"{to_sentence(fault.describe())} {SKIPPING} {describe_spare_room(world)}".rstrip()
         sides = foresee_sides(world, fault)
     except InvalidInput as error:
         return explain_mistake(error)
