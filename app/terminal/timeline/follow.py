@@ -5,7 +5,8 @@ to the moment and the speed from before, unless the user has gone back beyond th
 page keeps the clock to itself.
 """
 
-from functools import cached_property
+import asyncio
+from functools import cached_property, partial
 from typing import Any, Final
 
 from textual import getters, on
@@ -31,16 +32,20 @@ from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.journey import CaptionCard, StageRail
 from app.terminal.widgets.network_map import NetworkMap
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.workers import start_worker
 from app.timeline.follow.captions import Captioner
 from app.timeline.follow.journey import Journey, Stage, build_journey, find_rival
 from app.timeline.follow.pacing import Pacer, is_shared
 from app.timeline.follow.pictures import build_chain, build_heading, build_map, build_stops
+from app.timeline.follow.skipping import can_skip, iter_skip
 from app.views.network.map import NetworkPresenter
 from chain.errors import ChainroomError
 from chain.units import NEVER, SECOND, Hash, TimeUs
 
 SIDE_BY_SIDE_FROM: Final = 76
 """Columns from which the caption stands beside the map."""
+SKIP_PAUSE_S: Final = 0.001
+"""Time for the interface between two slices of a skip."""
 WORDS_EVERY: Final = 2
 """Frames between updates of the caption and the blocks, which need the mempool.
 
@@ -171,6 +176,7 @@ class FollowPage(RunScreen):
         subject = (traveller.signed.id, journey.stage, journey.dead_end, journey.view.confirmations, session.is_playing)
         if self._words_pace.is_due(session, *subject, session.bookmarks.slide, view.keys):
             holders = get_holders(self.app, world)
+            self.rail.can_skip = can_skip(session, journey)
             self.rail.show(build_heading(holders, journey.view), build_stops(world, journey))
             self.card.show(Captioner(world, holders, journey).build(), self._build_prompt(session, journey))
             chain = build_chain(world, journey, self.app.list_mining_accounts())
@@ -190,6 +196,7 @@ class FollowPage(RunScreen):
         self.journey = None
         self._pacer.release()
         self._words_pace.reset()
+        self.rail.can_skip = bool(self._list_starts())
         self.rail.show(self.rail.heading, tuple(RailStop(stop.name, "ahead") for stop in self.rail.stops))
         self.card.show(Caption("Not signed", "accent", "The transaction doesn't exist at this point in the run."))
         self.map.show(self._presenter.build_network(session.cursor_us))
@@ -246,16 +253,28 @@ class FollowPage(RunScreen):
 
     @on(StageRail.Turned)
     def on_turned(self, message: StageRail.Turned) -> None:
-        """Go to the stage before or after this one. After the latest one, go to the present."""
+        """Go to the stage before or after this one."""
         session = self.app.run_shown
         starts_us = self._list_starts()
-        if message.step > 0:
-            later = (start_us for start_us in starts_us.values() if start_us > session.cursor_us)
-            session.seek(min(later, default=session.cursor_us if Stage.FINAL in starts_us else session.end_us))
-        elif self.journey is not None:
+        self.workers.cancel_group(self, "skip")
+        if message.step > 0 and starts_us:
+            start_worker(self, partial(self._skip, session), group="skip")
+        elif message.step < 0 and self.journey is not None:
             current_us = self.journey.starts_us[self.journey.stage]
             earlier = (start_us for start_us in starts_us.values() if start_us < current_us)
             session.seek(max(earlier, default=current_us))
+        self.app.show()
+
+    async def _skip(self, session: Session) -> None:
+        """Go to the next stage, or else as far as the run goes without it."""
+        traveller = self.traveller
+        from_us = session.cursor_us
+        for _ in iter_skip(session, traveller):
+            await asyncio.sleep(SKIP_PAUSE_S)
+            if not self.is_active or self.app.session is not session or self.traveller is not traveller:
+                return
+        if session.cursor_us == from_us and Stage.FINAL not in self._list_starts():
+            session.go_live()
         self.app.show()
 
     @on(StageRail.StageChosen)

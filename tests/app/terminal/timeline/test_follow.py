@@ -169,3 +169,31 @@ async def test_another_run_does_not_inherit_the_slow_motion(start_still: Start) 
         app.session = Session(session.simulation.copy(), session.speed)
         await pilot.press("escape")
         await app.wait_until(lambda: (session.speed, app.run_shown.speed) == (speed, speed))
+
+
+async def test_the_arrow_skips_to_each_next_stage_of_a_live_run(home: Path) -> None:
+    async with play_with_coins(home, scenario="classroom") as player:
+        await player.pay("Omar", "5")
+        await player.press("enter")
+        page = await player.expect(FollowPage)
+        for stage in [*Stage][1:]:
+            await player.see("→ skip")
+            await player.press("right")
+            await player.until(lambda stage=stage: page.journey.stage is stage)
+            await player.until(lambda: not any(worker.group == "skip" for worker in page.workers))
+            assert not player.session.is_playing
+        await player.until(lambda: "→ skip" not in player.text)
+
+
+@pytest.mark.parametrize("is_class", [False, True])
+async def test_skipping_is_not_offered_in_an_outage_or_a_class(home: Path, is_class: bool) -> None:
+    async with play_with_coins(home, scenario="classroom") as player:
+        player.app.submit(TakeNode(3, "Ada", Address(bytes(20))) if is_class else CutNode(0))
+        await player.pay(encode_address(Address(bytes([7]) * 20)), "5")
+        await player.press("enter")
+        follow_transaction(player.app, player.payments[0].id)
+        page = await player.expect(FollowPage)
+        await player.until(lambda: page.journey is not None and "→ skip" not in player.text)
+        before_us = player.session.now_us
+        await player.press("right")
+        assert player.session.now_us == before_us
