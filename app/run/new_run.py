@@ -15,6 +15,7 @@ import msgspec
 from msgspec.structs import replace
 
 from app.base.formatting import format_span
+from app.run.protocols.presentation import find_presentation
 from app.run.sharing import find_line_scenario
 from chain.consensus.registry import MANY_VOTES, ONE_VOTE_EACH
 from chain.errors import InvalidScenario
@@ -92,6 +93,7 @@ def describe_adaptation(before: Scenario, after: Scenario) -> list[str]:
     """Return what ``set_protocol`` could not keep, as sentences."""
     old = get_consensus_parameters(before)
     new = get_consensus_parameters(after)
+    title = find_presentation(new.protocol).title
     notes = []
     if new.interval != old.interval:
         notes.append(
@@ -100,10 +102,10 @@ def describe_adaptation(before: Scenario, after: Scenario) -> list[str]:
     if getattr(old, "mining", "") == "manual":
         notes.append("Blocks are now made automatically, not only on request.")
     if _is_mined(old) and not _is_mined(new) and len(set(compute_hash_rates(before, before.seed).values())) > 1:
-        notes.append("The miners' different hash rates have no effect here.")
+        notes.append(f"{title} has no mining, so faster computers gain nothing under it.")
     is_stake_lost = _is_mined(new) and not _is_mined(old)
     if is_stake_lost and len(set(compute_stakes(before))) > 1:
-        notes.append("The nodes' different stakes have no effect here.")
+        notes.append(f"{title} has no deposits, so larger stakes gain nothing under it.")
     return notes
 
 

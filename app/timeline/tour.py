@@ -30,6 +30,10 @@ from chain.units import COIN, MINUTE, SECOND, Address, Hash, NodeId, TimeUs
 
 MINING, VOTING = rank_protocols()[:2]
 """The two protocols that a newcomer is offered first."""
+RIVALS: Final = {
+    VOTING: ("Tendermint", "Under Tendermint's rules, nodes vote on each block."),
+    MINING: ("proof of work", "Under proof of work, miners race for each block."),
+}
 SUGGESTED_COINS: Final = 5
 FIRST_PAYEE: Final = "Omar"
 SECOND_PAYEE: Final = "Mei"
@@ -244,5 +248,5 @@ class _Reader:
         return f"block {name_block(self.world, block, self.at_us)}"
 
     def _offer_race(self, text: str, payment: Hash | None) -> Scene:
-        rival = "Tendermint" if choose_rival(self.world) == VOTING else "proof of work"
-        return Scene(Step.RACE, text, f"Race it under {rival}", payment)
+        rival, idea = RIVALS[choose_rival(self.world)]
+        return Scene(Step.RACE, f"{text} {idea}", f"Race it under {rival}", payment)

@@ -261,6 +261,10 @@ BITSHARES: Final = Presentation(
     short="DPoS",
     payout="withdrawal",
     brief="a few elected producers take turns",
+    idea=(
+        "Coin holders elect a few nodes, the producers, which take turns making blocks. A block is final once "
+        "enough of them have built on it."
+    ),
     rank=7,
     clock_rule=ClockRule("EOS rejects blocks that are 7 s or more ahead"),
     wording=Wording(

@@ -55,6 +55,10 @@ PRESENTATION = Presentation(
     title="GHOST",
     short="GHOST",
     brief="fast mining · final by depth",
+    idea=(
+        "Miners race to guess a winning number, as in proof of work, but blocks that lost a race also count for "
+        "their branch. Blocks can be undone later."
+    ),
     rank=8,
     clock_rule=ClockRule(
         "Ethereum did not accept blocks over 15 s ahead of a node's clock", 15 * SECOND, ACCEPTS_EARLY_BLOCKS
@@ -79,7 +83,8 @@ head: consensus/fork-choice
 Starting at genesis, a node repeatedly selects the child whose subtree has the most work, including stale blocks.
 
 proposer: ghost/work
-The first miner to find a valid nonce. Each miner finds blocks in proportion to its share of the hash rate.
+The first miner to guess a winning number. That is the block's nonce, not a payment's. A miner wins in proportion to its
+share of all guesses (the hash rate).
 
 final: consensus/finality
 This finality is a convention, not a guarantee. A subtree with more work, including stale blocks, would still undo the

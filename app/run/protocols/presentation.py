@@ -158,6 +158,8 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """The title for narrow spaces: an abbreviation, or the title itself."""
     brief: str = ""
     """How it works, in the few words that fit beside its title in a list."""
+    idea: str = ""
+    """How it works, in two or three sentences for a newcomer."""
     rank: int = 100
     """Its place in lists, which begin with what a newcomer should try first."""
     suits: tuple[str, str] = ("", "")

@@ -277,6 +277,10 @@ AURA: Final = Presentation(
     title="Proof of Authority",
     short="PoA",
     brief="a few named signers take turns",
+    idea=(
+        "A few approved nodes, the signers, take turns making blocks. Recent blocks can be undone if the signers "
+        "disagree."
+    ),
     rank=6,
     clock_rule=ClockRule("Real Clique and Aura nodes don't accept blocks from the future"),
     wording=Wording(made="sealed", turn=("in turn",), progress=("in turn",)),

@@ -365,7 +365,11 @@ PRESENTATION = Presentation(
     title="Proof of Stake",
     short="PoS",
     payout="withdrawal",
-    brief="deposits · final after two epochs",
+    brief="depositors vote · final after two rounds",
+    idea=(
+        "Nodes deposit coins to become validators, which take turns making blocks and vote on them. A block is "
+        "final once two thirds of the deposits have backed it in two rounds of votes, called epochs."
+    ),
     rank=3,
     clock_rule=ClockRule("Ethereum ignores a block until its slot begins"),
     wording=Wording(
@@ -389,12 +393,14 @@ PRESENTATION = Presentation(
     draw=draw,
     texts="""
 head: consensus/fork-choice
-Starting at the justified checkpoint, a node repeatedly selects the child with the most stake behind it, counting
-the latest vote of each validator. A block that arrives on time in its slot gets a boost.
+A node follows the branch with the most votes, and a larger deposit (stake) gives a vote more weight. It starts at the
+last block that two thirds have approved (the justified checkpoint), and at each fork counts the latest vote of every
+validator. A block that arrives on time in its slot gets a boost.
 
 proposer: proof-of-stake/proposer
-Each slot's proposer is drawn at random, weighted by stake. Every proposer adds to the randomness (RANDAO). A proposer
-can't choose its contribution, but can bias the draw by withholding its block and giving up the reward.
+A lottery picks a node for each turn, and a larger deposit (stake) wins more often. So that nobody controls the lottery,
+every block mixes a new number into it (RANDAO). Its maker can't choose that number, but can bias the draw by
+withholding the block and giving up the reward.
 
 final: consensus/finality
 Two thirds of the stake voted for it twice in a row. To undo the block, a third of all stake must sign conflicting votes
@@ -402,7 +408,8 @@ and be slashed. The exception is a partition that outlasts the inactivity leak: 
 slashing.
 
 not final: consensus/finality
-To make the block final, two thirds of the stake must justify its checkpoint and then the next one.
+Two thirds of all deposits must vote for it in two rounds in a row. Such a round is called an epoch, and it justifies a
+checkpoint.
 
 slot: proof-of-stake/slot
 Time is divided into slots. In each slot, one validator can propose a block and a committee votes. In each epoch, every

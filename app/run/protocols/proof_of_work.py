@@ -63,6 +63,10 @@ PRESENTATION = Presentation(
     title="Proof of Work",
     short="PoW",
     brief="mining · final by depth",
+    idea=(
+        "Computers called miners race to guess a winning number, and the winner adds a block. Each side of a split "
+        "network goes on alone, so blocks can be undone later."
+    ),
     rank=1,
     clock_rule=ClockRule("Bitcoin rejects blocks over 2 hours ahead of a node's clock", 2 * HOUR, ACCEPTS_EARLY_BLOCKS),
     wording=Wording(made="mined", turn=("next block",)),
@@ -83,8 +87,8 @@ head: consensus/fork-choice
 A node builds on the known branch with the most work. In a tie, the node keeps the branch that it saw first.
 
 proposer: proof-of-work/target
-The first miner to find a valid nonce. Each miner finds blocks in proportion to its share of the hash rate, but the next
-winner can't be predicted.
+The first miner to guess a winning number. That is the block's nonce, not a payment's. A miner wins in proportion to its
+share of all guesses (the hash rate), but the next winner can't be predicted.
 
 final: consensus/finality
 A miner who wants to change it must redo this block and every later one, faster than all other miners combined. After

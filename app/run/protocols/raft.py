@@ -198,6 +198,10 @@ PRESENTATION: Final = Presentation(
     title="Raft",
     short="Raft",
     brief="a trusted leader · final at once",
+    idea=(
+        "The nodes elect a leader, and trust it to make all blocks. A block is final once more than half of them "
+        "have stored it. With fewer, payments wait."
+    ),
     rank=5,
     wording=Wording(made="appended", confirming="replicating", final="committed", turn=("leader",), progress=("log",)),
     suits=(

@@ -154,6 +154,10 @@ PRESENTATION: Final = Presentation(
     title="Snowman",
     short="Snowman",
     brief="random polls · final in seconds",
+    idea=(
+        "Each node keeps asking a few others, picked at random, which block they prefer. It accepts a block once "
+        "the answers have agreed many times in a row."
+    ),
     rank=4,
     clock_rule=ClockRule("Avalanche rejects blocks that are over 10 s ahead", 10 * SECOND),
     wording=Wording(confirming="polling", final="accepted", turn=("window",), progress=("polls",)),

@@ -253,6 +253,10 @@ PRESENTATION: Final = Presentation(
     short="Tendermint",
     payout="withdrawal",
     brief="votes · final at once",
+    idea=(
+        "A group of nodes, the validators, vote on each block. It is final as soon as more than two thirds agree. "
+        "With fewer, payments wait instead of being undone."
+    ),
     rank=2,
     clock_rule=ClockRule(
         "Real validators use their own timers, and would keep going",

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from textual.widgets import Button
 
-from app.base.commands import get_command
+from app.base.commands import MENU, get_command, name_entry
 from app.base.models import Invitation
 from app.run.faults.healing import heal
 from app.run.payments.signing_warnings import IRREVERSIBLE
@@ -287,7 +287,8 @@ class TourGuide:
             session.go_live()
             if app.attempt(lambda: heal(session)):
                 message = "You have left the tour, and the network has been reconnected."
-        app.show_notice(message)
+        way_back = name_entry("Take the tour", find_key(app.screen, MENU))
+        app.show_notice(f"{message} To start it again, press {way_back}.", lasts_s=ENDING_NOTICE_S)
         app.show()
 
     def _remember(self, name: str, value: "Value") -> None:

@@ -7,6 +7,7 @@ from textual.widgets import Static
 
 from app.base.commands import name_key
 from app.base.formatting import format_coins
+from app.base.models import Explanation
 from app.base.storage.accounts import WalletAccount
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -112,6 +113,19 @@ class KeyMaking(CanvasWidget):
         return value
 
 
+def _explain_key() -> Explanation:
+    paragraphs = (
+        "Your key begins as a long row of coin tosses, written as 0 and 1. These are the random bits.",
+        "To hash something is to scramble it into a number that works like a fingerprint. The same input always gives "
+        "the same hash, but nobody can work backwards from it.",
+        "The private key signs your payments, so whoever knows it can spend your coins. The public key lets others "
+        "check your signatures. The address is like an account number: give it to people who want to pay you.",
+        "A faucet gives away practice coins (CR). This key is called throwaway because it is lost when you quit, "
+        "unless you keep it.",
+    )
+    return Explanation("Keys and addresses", text="\n\n".join(paragraphs))
+
+
 def build_key_card(app: WalletProgram, account: WalletAccount, phrase: Secret[str], button: str) -> Dialog:
     """Return the card on which a throwaway key is made. It returns True for its button."""
     making = KeyMaking(_list_stages(app, account, phrase))
@@ -122,7 +136,7 @@ def build_key_card(app: WalletProgram, account: WalletAccount, phrase: Secret[st
     )
     reveal = FormButton("Reveal or mask", making.toggle, "r")
     fields = [making, Static(lead, classes="lead", markup=False)]
-    return Dialog(Form("Your throwaway key", "", fields, button, others=[reveal]))
+    return Dialog(Form("Your throwaway key", "", fields, button, others=[reveal], why=_explain_key))
 
 
 def build_last_card() -> Dialog:

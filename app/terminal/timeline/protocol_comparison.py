@@ -6,6 +6,7 @@ from typing import Final
 from textual.content import Content
 from textual.widgets import Static
 
+from app.base.models import Explanation
 from app.run.protocols.presentation import find_presentation
 from app.terminal.shell.forms import Dialog, Form, FormButton
 from app.terminal.shell.program import Program
@@ -19,6 +20,12 @@ FULL_NAMES_FROM: Final = 80
 """Columns from which the buttons have room for the names of the protocols."""
 CAVEAT_ROW_FROM: Final = 100
 """Columns from which the conclusion fits one row, so that its caveat can begin the next."""
+SETUP: Final = "The same payments and faults are played twice, under two sets of rules (protocols)."
+LEGEND: Final = (
+    "Time runs to the right, and each box is a block. A payment waits, gets into a block, and at last counts as "
+    "settled, or final. It is undone if its block loses to another branch. A count such as “2 of 12” says how "
+    "many voters its side of the network has."
+)
 
 
 class RaceForm(Form):
@@ -56,11 +63,16 @@ class RaceForm(Form):
         if not all(payment.is_from_faucet for payment in race.runs[-1].payments.values()):
             tooltip = f"Watch your latest payment under {now}."
             buttons.insert(0, FormButton("Watch it", lambda _: "watch", "w", tooltip=tooltip, compact=True))
-        super().__init__("", "", fields, others=buttons)
+        super().__init__("", "", fields, others=buttons, why=self._explain)
         self.styles.width = "100%"
         way_back = build_way_back("esc close", "screen.back")
         self.border_subtitle = Content.assemble(f"Both are kept: press {way_to_futures} · ", way_back)
         self._show_heat()
+
+    def _explain(self) -> Explanation:
+        shown = map(find_presentation, self._race.protocols)
+        ideas = (f"{protocol.title}: {protocol.idea or protocol.brief}" for protocol in shown)
+        return Explanation("Two ways to agree on blocks", text="\n\n".join((SETUP, *ideas, LEGEND)))
 
     def name_others(self) -> str:
         """Return which payments are shown next; nothing if there are no others."""

@@ -120,7 +120,7 @@ async def test_escape_ends_the_tour_for_good(home):
         await player.press("escape")
         await player.see("[↵] Pay Omar 5 coins")
         await player.press("escape")
-        await player.see("You have left the tour.")
+        await player.see("You have left the tour.", "“Take the tour”")
     async with play(home, SIZE, VIEWS) as player:
         assert player.app.screen is player.app.home
         assert "tour" not in player.text
