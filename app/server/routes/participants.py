@@ -13,7 +13,7 @@ from app.base.formatting import format_coins, plural, read_amount
 from app.base.storage.paths import get_shipped_site
 from app.course.forms import StepFormModel, build_form, is_plain_payment
 from app.run.actions.language import build_contract_action, parse_timed
-from app.run.address_holders import Holders, find_people
+from app.run.address_holders import find_people
 from app.run.attacks.war_game import PRICES, compute_price, compute_scores, get_team, is_off
 from app.run.blocks.heads import get_node_head
 from app.run.commands.command_words import describe_command
@@ -26,6 +26,7 @@ from app.server.classroom.own_board import describe_own_board
 from app.server.classroom.pace import check_pace
 from app.server.classroom.race import Try
 from app.server.classroom.race_pages import MiningModel, describe_mining, has_game
+from app.server.classroom.recipients import Recipients
 from app.server.classroom.room import Classroom
 from app.server.classroom.scenes import StageModel, describe_stage
 from app.server.classroom.stage import check_control, get_plan
@@ -52,8 +53,7 @@ from chain.errors import ChainroomError, InvalidInput, RuleBroken, describe_erro
 from chain.ledger.actions import Action, Transfer
 from chain.ledger.transaction import decode_transaction, encode_transaction
 from chain.simulation.commands import AnyFault, Command, LocalFault, MineBlock, SubmitTransaction, TurnByzantine
-from chain.units import COIN, Address, NodeId
-from chain.wallet.address import decode_address, is_address
+from chain.units import COIN, NodeId
 
 page = APIRouter(responses=ERRORS)
 participants = build_router("class")
@@ -188,21 +188,12 @@ async def get_shown(room: Room) -> OwnModel:
     return _describe_own(room, room.shown, describe_all(room), has_messages=False)  # and without the answer
 
 
-def _list_recipients(room: Classroom, node: int) -> list[str]:
-    """Return the names of the other participants, or of simulated people for the first one to join."""
-    owners = room.host.world.tables.owners
-    if classmates := [owner.name for owner in owners.values() if owner.node != node]:
-        return sorted(classmates)
-    people = Holders(room.host.world).search("person", 9)
-    return [holder.name for _, holder in people if holder.name != owners[node].name]
-
-
 def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_messages: bool) -> OwnModel:
     world = room.host.world
     now_us = room.host.now_us
     used = world.get_used_node(node)
     payments = list_payments(world, now_us, used, world.tables.owners[node].address, has_messages=has_messages)
-    people = _list_recipients(room, node)
+    people = Recipients(room, node).list_names()
     words = describe_own_lesson(room, node, shared["lesson_words"])
     step = find_own_step(room, node)
     return OwnModel(
@@ -273,18 +264,6 @@ def _is_done(room: Classroom, node: int, since: int | None, order: Command | Act
     return False
 
 
-def find_recipient(holders: Holders, to: str) -> Address:
-    """Return the address of a full name, or the address that was entered. Raises Refusal."""
-    with _rewording("to", f"Several people are called “{to}”. Enter the address instead."):
-        found = holders.find(to)
-    if found is not None:
-        return found
-    if is_address(to):
-        with _rewording("to", "This address has a mistake. Check it, or choose a name from the list."):
-            return decode_address(to.strip())
-    raise Refusal("to", f"There is no “{to}” here. Choose a name from the list.")
-
-
 def _ask_for_recipient(to: str, candidates: list[str]) -> JSONResponse:
     """Refuse a payment to a name that fits others only in part, and offer their full names."""
     question = f"Do you mean {' or '.join(candidates)}?"
@@ -309,11 +288,11 @@ async def pay(
     world = room.host.world
     owner = world.tables.owners[node]
     ledger = world.setup.ledger
-    holders = Holders(world)
-    if candidates := [name for name in holders.suggest(to) if name != owner.name]:
+    recipients = Recipients(room, node)
+    if candidates := recipients.suggest(to):
         return _ask_for_recipient(to, candidates)
     with _note_refusal(room, node):
-        recipient = find_recipient(holders, to)
+        recipient = recipients.find(to)
         if recipient == owner.address:
             raise Refusal("to", "You can't pay yourself. Choose another person.")
         with _rewording("amount", "Enter a number of coins, such as 2.5."):
@@ -321,7 +300,7 @@ async def pay(
                 raise InvalidInput("amount", amount, "more than 0")
             action = Transfer(recipient, units, memo)
         await _send(room, node, action, since)
-    return SentModel.model_validate({"recipient": holders.describe(recipient), "address": recipient})
+    return SentModel.model_validate({"recipient": recipients.describe(recipient), "address": recipient})
 
 
 async def _send(room: Classroom, node: int, action: Action, since: int | None, gas: int | None = None) -> None:

@@ -13,11 +13,11 @@ from app.run.payments.fee_estimates import compute_fees
 from app.run.payments.outlook import compute_outlook
 from app.run.payments.signing_warnings import WarningKind
 from app.run.payments.transaction_words import describe_reason
+from app.server.classroom.recipients import Recipients
 from app.server.classroom.steps import GONE_ON
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room
-from app.server.routes.participants import find_recipient
 from chain.ledger.actions import Action, Transfer
 
 previews = build_router("class")
@@ -55,7 +55,7 @@ async def preview(room: Room, node: Own, to: Text = "", amount: Text = "", text:
         action = build_contract_action(world, signer.address, calls[text])
     else:
         units = read_amount(amount, world.setup.ledger) if amount.strip() else 0
-        action = Transfer(find_recipient(holders, to), units)
+        action = Transfer(Recipients(room, node).find(to), units)
     used = world.get_used_node(node)
     fee = compute_fees(world, used, world.now_us, world.setup.ledger.gas_limit // 2)[1]
     transaction = fee.build_transaction(world, signer.public_key, 0, action)
