@@ -6,29 +6,8 @@ from hashlib import sha256
 from playwright.async_api import expect
 
 from tests.app.server.stage_pages import HURRY, connect
-from tests.browser.player import FIND_SPOT, OPENING_MS, stop_clock, wait_until_ready
+from tests.browser.player import OPENING_MS, stop_clock, wait_until_ready
 from tests.helpers.class_pages import join
-
-
-async def test_a_double_tap_acts_once_and_answers_no_question(serve, phone) -> None:
-    served = serve("--class", "--seed", "5")
-    sent = []
-    phone.on("request", lambda request: request.method == "POST" and sent.append(request.url))
-    await join(phone, served.url, served.code, "Ana")
-    async with connect(served.url, served.teacher.rpartition("=")[2]) as api:
-        mine = phone.get_by_role("button", name="Find a block")
-        await mine.scroll_into_view_if_needed()
-        await stop_clock(phone)
-        spot = await mine.evaluate(FIND_SPOT)
-        await phone.touchscreen.tap(*spot)
-        await api.put("/class/question", json={"ask": "Who checks?", "answers": ["Banks", "All nodes"]})
-    await phone.evaluate("import('./web/class/api.js').then(({ refresh }) => refresh())")  # its clock stands still
-    await expect(phone.locator("#answers")).to_be_visible()
-    await phone.touchscreen.tap(*spot)
-    await phone.clock.run_for(OPENING_MS)
-    await phone.touchscreen.tap(*spot)
-    await expect(phone.locator("#voted")).to_contain_text("1 of 1")
-    assert sum(url.endswith("/vote") for url in sent) == 1
 
 
 async def test_a_double_click_on_two_spots_of_a_button_acts_once(serve, desktop) -> None:

@@ -66,14 +66,15 @@ async function load(ticket = loading.open()) {
   loading.receive(ticket, () => showLoaded({ seen, geography, choices, ownCode, projected, shown }, isNewRun));
 }
 
+const identifyScene = ({ stage, question }) => [stage?.scene, stage?.title, question?.id].join();
+
 function showLoaded(loaded, isNewRun) {
   const { seen } = loaded;
   commands = seen.commands;
   const { message, seen: before } = store.state;
-  const isNewScene = Boolean(before) && before.stage?.scene !== seen.stage?.scene;
-  const hasLostForm = isNewScene && message?.near === "pay" && ["to", "amount", "memo"].includes(message.field ?? "");
+  const isNewScene = Boolean(before) && identifyScene(before) !== identifyScene(seen);
   const isOver = { node: seen.is_online, coins: seen.coins !== "0 CR" }[message?.field ?? ""];
-  const isOutdated = getRole() === "participant" && (isNewRun || isOver || hasLostForm);
+  const isOutdated = getRole() === "participant" && (isNewRun || isOver || (isNewScene && !message?.isGood));
   store.update({
     ...loaded,
     connection: "",
@@ -120,12 +121,14 @@ export function showMessage(message) {
   revealMessage(message);
 }
 
-/** Do the work of the form or button with this id. A problem is shown next to it until the next action. */
+/** Do the work of the form or button with this id. A problem is shown next to it until the next action or scene. */
 export async function act(near, work) {
   store.update({ busy: [...store.state.busy, near], message: null });
   try {
     await work();
   } catch (error) {
+    // A new scene or network removes earlier messages. If it is why the work was refused, it must come first.
+    if (error.status && getRole() === "participant") await refresh();
     const message = { text: error.message, near, field: error.field || "", candidates: error.candidates };
     if (!byId(near)?.elements && !["node", "coins"].includes(message.field)) message.field = "";
     showMessage(message);
@@ -154,7 +157,6 @@ export async function order(path, body = {}) {
     return answer;
   } catch (error) {
     if (error.isLost) unsure.set(path, before);
-    if (error.field === "run") await load(); // first, as a new network removes earlier messages
     throw error;
   }
 }

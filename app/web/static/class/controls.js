@@ -23,17 +23,6 @@ function Ban(name) {
   );
 }
 
-function Absentee([id, name]) {
-  const text = `Remove ${name}? Answers to earlier questions stay in your report, but not on the podium.`;
-  const remove = async () => (await confirmFirst(text, "Remove")) && request("DELETE", `/class/absent/${id}`);
-  return h(
-    "li",
-    { key: id },
-    h("span", null, h("bdi", null, name), " has left."),
-    Action(`remove-${id}`, "Remove", remove, { "aria-label": `Remove ${name}` }),
-  );
-}
-
 function Message({ sender, recipient, amount, text }) {
   const parties = [h("bdi", null, sender), " to ", h("bdi", null, recipient), `, ${amount}`];
   return h("li", null, h("small", { class: "weak" }, parties), h("p", { dir: "auto" }, text));
@@ -73,7 +62,6 @@ export function Controls(state) {
     ),
     NamingChoice(state),
     h("ul", { id: "banned" }, banned.map(Ban)),
-    h("ul", { id: "absent" }, Object.entries(controls.absent).map(Absentee)),
     Messages(messages),
   );
 }

@@ -9,6 +9,8 @@ import { followClicker } from "./clicker.js";
 import { JoinPage, watchEntrance } from "./join.js";
 import { EndedPage } from "./lifecycle.js";
 import { OneScreenPage } from "./one-screen.js";
+import { followThumb } from "./phone/thumb.js";
+import { drawSteadily } from "./places.js";
 import { ProjectorPage } from "./projector.js";
 import { chooseOwnScene, PupilPage } from "./pupil.js";
 import { OwnCode, SlipsPage } from "./rejoining.js";
@@ -71,14 +73,14 @@ function arrange() {
  */
 function draw(state, before) {
   const { message } = state;
-  render(
-    byId("page"),
+  const page = [
     h("p", { id: "connection", role: "status" }, state.connection),
     state.connection && OwnCode(state, "Has the class moved to a new address?"),
     Notice(state, TOP, message?.field),
     Page(state),
     state.dialog && Confirmation(state.dialog),
-  );
+  ];
+  drawSteadily(() => render(byId("page"), page));
   arrange();
   if (state.dialog && !before.dialog) byId("sure").showModal();
   if (getRole() === "teacher" && state.seen?.question?.id !== before.seen?.question?.id) {
@@ -116,4 +118,5 @@ addEventListener("resize", arrange);
 startScreen(store, draw);
 store.subscribe(watchEntrance);
 followClicker();
+followThumb();
 follow();

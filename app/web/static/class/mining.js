@@ -1,6 +1,6 @@
 // Mining on a phone. The server announces the next hashes, so each tap shows its own at once. The taps are then sent in
 // batches, and only the server says who has won.
-import { classes, h, plural } from "../components/dom.js";
+import { byId, classes, h, plural } from "../components/dom.js";
 import { Notice } from "../components/form.js";
 import { act, refresh, request, showMessage } from "./api.js";
 import { Action } from "./sections.js";
@@ -80,7 +80,8 @@ async function send() {
     await receive(await request("POST", "/class/me/taps", { count }, "tap again"), isHopeful);
   } catch (error) {
     show({ hashes: [], prefix: "" });
-    showMessage({ text: error.message, near: "mine", field: error.field === "node" ? "node" : "" });
+    const message = { text: error.message, near: "mine", field: error.field === "node" ? "node" : "" };
+    if (byId("mine")) showMessage(message); // the last taps of a race are sent when the next scene is there
   }
   taps.isSending = false;
   if (taps.unsent) taps.batchTimer ||= setTimeout(send, taps.hashes.some(wins) ? 0 : BATCH_MS);

@@ -2,6 +2,7 @@
 import { h, plural } from "../components/dom.js";
 import { Field, Notice } from "../components/form.js";
 import { act, request } from "./api.js";
+import { listPlaces } from "./places.js";
 import { Action } from "./sections.js";
 import { store } from "./state.js";
 
@@ -77,19 +78,19 @@ export function WaitingNames({ seen }) {
   const { waiting } = seen.controls;
   if (!waiting.length) return null;
   const decide = (names, isApproved) => () => request("POST", "/class/approvals", { names, is_approved: isApproved });
-  const drawName = (name) =>
+  const drawPlace = ({ item: name, isGone }) =>
     h(
       "li",
-      { key: name },
+      { key: name, class: isGone && "is-gone" },
       h("bdi", null, name),
-      Action(`approve ${name}`, "Let in", decide([name], true), { "aria-label": `Let in ${name}` }),
-      Action(`refuse ${name}`, "Refuse", decide([name], false), { "aria-label": `Refuse ${name}` }),
+      Action(`approve ${name}`, "Let in", decide([name], true), { "aria-label": `Let in ${name}`, disabled: isGone }),
+      Action(`refuse ${name}`, "Refuse", decide([name], false), { "aria-label": `Refuse ${name}`, disabled: isGone }),
     );
   return h(
     "section",
     { id: "applicants" },
     h("h2", null, `${plural(waiting.length, "name is", "names are")} waiting`),
-    h("ul", null, waiting.map(drawName)),
-    waiting.length > 1 && Action("approve-all", "Let them all in", decide(waiting, true)),
+    Action("approve-all", "Let them all in", decide(waiting, true)), // first, so that no new name moves it
+    h("ul", { id: "applicant-names", "data-steady": true }, listPlaces("applicant-names", waiting).map(drawPlace)),
   );
 }

@@ -1,36 +1,47 @@
-// The teacher's table of participants, with a menu of actions for each.
+// The teacher's table of participants, with a menu of actions for each, and the students who have left.
 import { h, plural } from "../components/dom.js";
 import { Notice } from "../components/form.js";
 import { act, request } from "./api.js";
+import { listPlaces } from "./places.js";
 import { Action } from "./sections.js";
-import { confirmFirst } from "./state.js";
+import { confirmFirst, store } from "./state.js";
 
 const KEPT = "Answers to earlier questions stay in your report, but not on the podium.";
 const run = (text) => request("POST", "/run/actions", { text });
 
-async function rename({ name, node }) {
-  const other = await confirmFirst(`New name for ${name}? Points, coins and payments stay.`, "Rename", name);
-  if (other) await request("PATCH", `/class/participants/${node}`, { name: other });
+/** Return a student's route now. While a dialog was open, someone else may have taken their node. */
+function getPath({ id, name }) {
+  const present = store.state.seen.participants.find((person) => person.id === id);
+  if (!present) throw new Error(`${name} has already left the class.`);
+  return `/class/participants/${present.node}`;
 }
 
-async function remove({ name, node }) {
+async function rename(person) {
+  const { name } = person;
+  const other = await confirmFirst(`New name for ${name}? Points, coins and payments stay.`, "Rename", name);
+  if (other) await request("PATCH", getPath(person), { name: other });
+}
+
+async function remove(person) {
+  const { name } = person;
   const text = [
     `Remove ${name}? ${KEPT}`,
     `${name} can join again with the code. The points return on the same device, or when you confirm who it is.`,
   ].join("\n\n");
-  if (await confirmFirst(text, "Remove")) await request("DELETE", `/class/participants/${node}`);
+  if (await confirmFirst(text, "Remove")) await request("DELETE", getPath(person));
 }
 
-async function ban({ name, node }) {
+async function ban(person) {
+  const { name } = person;
   const text = [
     `Ban ${name}? This name and browser can't join again. To keep out other browsers, too, lock the class.`,
     KEPT,
   ].join("\n\n");
-  if (await confirmFirst(text, "Ban")) await request("POST", `/class/participants/${node}/ban`);
+  if (await confirmFirst(text, "Ban")) await request("POST", `${getPath(person)}/ban`);
 }
 
 /** Offers a participant the points of an absent student who has the same name. */
-function EarlierPoints(person, earlier) {
+function EarlierPoints(person, earlier, isGone) {
   const points = plural(earlier.right, "point");
   const text = [
     `An earlier ${earlier.name} ${earlier.status === "left" ? "left" : "was removed"} with ${points}.`,
@@ -40,7 +51,18 @@ function EarlierPoints(person, earlier) {
     if (!(await confirmFirst(text, "It is the same person"))) return;
     await request("POST", `/class/students/${person.id}/points`, { earlier: earlier.id });
   };
-  return Action(`restore-${earlier.id}`, "Restore earlier points", restore);
+  return Action(`restore-${earlier.id}`, "Restore earlier points", restore, { disabled: isGone });
+}
+
+function Absentee([id, name]) {
+  const text = `Remove ${name}? ${KEPT}`;
+  const onRemove = async () => (await confirmFirst(text, "Remove")) && request("DELETE", `/class/absent/${id}`);
+  return h(
+    "li",
+    { key: id },
+    h("span", null, h("bdi", null, name), " has left."),
+    Action(`remove-${id}`, "Remove", onRemove, { "aria-label": `Remove ${name}` }),
+  );
 }
 
 const setHashRate = (name, rate) => run(`set-hash-rate node=@${name} hash_rate_per_s=${Math.ceil(rate)}`);
@@ -64,26 +86,36 @@ const ACTIONS = {
 
 /** @param {import("./state.js").State} state */
 export function Participants(state) {
-  const drawRow = (person) => {
-    const id = `person-${person.node}`;
+  const drawRow = ({ item: person, isGone }) => {
+    const id = `person-${person.id}`;
     const onchange = ({ target }) => {
       const action = ACTIONS[target.value];
       target.selectedIndex = 0;
       act(id, () => action(person));
     };
-    const options = ["…", ...Object.keys(ACTIONS)].map((title) => h("option", null, title));
+    const options = [isGone ? "gone" : "…", ...Object.keys(ACTIONS)].map((title) => h("option", null, title));
     const name = [person.name, person.team].filter(Boolean).join(" · ");
-    const offers = person.earlier.map((earlier) => EarlierPoints(person, earlier));
+    const offers = person.earlier.map((earlier) => EarlierPoints(person, earlier, isGone));
     return h(
       "tr",
-      { key: person.id },
+      { key: person.id, class: isGone && "is-gone" },
       h("td", null, person.has_done && "✓ ", name, h("small", null, person.trouble), offers, Notice(state, id)),
       h("td", null, person.blocks),
       h("td", null, person.coins),
-      h("td", null, h("select", { id, "aria-label": `Action for ${person.name}`, onchange }, options)),
+      h(
+        "td",
+        null,
+        h("select", { id, "aria-label": `Action for ${person.name}`, disabled: isGone, onchange }, options),
+      ),
     );
   };
   const titles = ["Name", "Blocks", "Coins", "Action"].map((title) => h("th", null, title));
-  const rows = h("tbody", { id: "participants" }, state.seen.participants.map(drawRow));
-  return h("section", { key: "participants" }, h("table", null, h("thead", null, h("tr", null, titles)), rows));
+  const places = listPlaces("participants", state.seen.participants, (person) => person.id);
+  const rows = h("tbody", { id: "participants", "data-steady": true }, places.map(drawRow));
+  return h(
+    "section",
+    { id: "students" },
+    h("table", null, h("thead", null, h("tr", null, titles)), rows),
+    h("ul", { id: "absent" }, Object.entries(state.seen.controls.absent).map(Absentee)), // above, it would move the rows
+  );
 }

@@ -11,6 +11,7 @@ import { OwnPodium } from "./phone/podium.js";
 import { Purse } from "./phone/purse.js";
 import { OwnQuestion } from "./phone/question.js";
 import { OwnThief } from "./phone/thief.js";
+import { ThumbGuard } from "./phone/thumb.js";
 import { LookUp, OwnLobby } from "./phone/waiting.js";
 import { OwnWarGame } from "./phone/war-game.js";
 import { OwnCode } from "./rejoining.js";
@@ -57,6 +58,7 @@ export function PupilPage(state) {
     h("p", { id: "notice", role: "status" }, notice),
     (SCENES[scene] ?? LookUp)(state),
     ["lobby", "free"].includes(scene) && OwnCode(state, "Your code to rejoin"),
+    ThumbGuard(state),
   );
 }
 

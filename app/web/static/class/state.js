@@ -64,6 +64,10 @@ export const store = createStore({
   dialog: null,
   /** @type {string[]} What the payment in the form would do. */
   preview: [],
+  /** @type {Record<string, Record<string, any>>} The payments that are being typed, by form. */
+  drafts: {},
+  /** Whether the student has tapped to mine, and has not paused since. */
+  isMining: false,
 });
 
 /** @typedef {typeof store.state} State */
@@ -76,9 +80,10 @@ export function setOneScreen(/** @type {boolean} */ isOneScreen) {
   store.update({ isOneScreen });
 }
 
+/** Nothing that was typed is left for the next student on this device. */
 export function keepToken(token) {
   localStorage.setItem(TOKEN, token);
-  store.update({ token, isOut: false });
+  store.update({ token, isOut: false, drafts: {}, preview: [] });
 }
 
 /** Load the teacher's page for another class, so that nothing of this one remains on it. */

@@ -74,7 +74,8 @@ export function TeacherPage(state) {
     );
   }
   const summary = IS_ALONE ? "More: speed, questions, faults" : "More: speed, students, questions, faults";
-  const more = h("details", { id: "more" }, h("summary", null, summary), h("div", null, Network(state), order, forms));
+  const columns = [h("div", null, Network(state), order), h("div", null, forms)];
+  const more = h("details", { id: "more" }, h("summary", null, summary), h("div", null, columns));
   return h("main", { id: "teacher" }, h("div", null, present), h("div", null, entrance, Outline(room.plan)), more);
 }
 

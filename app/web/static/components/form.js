@@ -44,14 +44,14 @@ export function Button({ feedback, ...props }, ...label) {
 }
 
 /**
- * A labelled input or, with `options`, a menu of values and their titles.
- * @param {{form: string, feedback: Feedback, name: string, label: Child, options?: [any, string][]} & Record<string, any>} props
+ * A labelled input or, with `options`, a menu of values, each with its title and whether it is disabled.
+ * @param {{form: string, feedback: Feedback, name: string, label: Child, options?: [any, string, boolean?][]} & Record<string, any>} props
  */
 export function Field({ form, feedback, label, options, tag = "input", ...props }) {
   const notice = Notice(feedback, form, props.name);
   const attributes = { autocomplete: "off", ...props };
   if (notice) Object.assign(attributes, { "aria-invalid": true, "aria-describedby": "problem" });
-  const entries = options?.map(([value, title]) => h("option", { key: value, value }, title));
+  const entries = options?.map(([value, title, disabled]) => h("option", { key: value, value, disabled }, title));
   return [h("label", { key: props.name }, label, h(options ? "select" : tag, attributes, entries)), notice];
 }
 

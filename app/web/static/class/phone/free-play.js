@@ -1,6 +1,8 @@
 // All controls on one page, for a class without a plan.
 import { byId, h, plural } from "../../components/dom.js";
 import { Mining, Withholding } from "../mining.js";
+import { forgetPlaces } from "../places.js";
+import { store } from "../state.js";
 import { MiningBar } from "./mining.js";
 import { Network } from "./network.js";
 import { canPay, OwnPayments, PayForm } from "./paying.js";
@@ -30,6 +32,8 @@ function OwnBlocks(me) {
 }
 
 function goToPayment() {
+  forgetPlaces("recipients");
+  store.update({});
   byId("recipients").querySelector("button")?.focus({ preventScroll: true, focusVisible: false });
   byId("pay").scrollIntoView();
 }

@@ -1,10 +1,13 @@
 // A lesson's step, with only the controls that it needs.
 import { byId, h } from "../../components/dom.js";
-import { StepButton } from "../../components/lesson.js";
+import { Form } from "../../components/form.js";
+import { StepButton, toFields } from "../../components/lesson.js";
 import { act, order, showMessage } from "../api.js";
 import { Ledger } from "../ledger.js";
+import { listNameOptions } from "../places.js";
 import { checkBeforeSigning } from "../preview.js";
 import { Action, Lesson } from "../sections.js";
+import { withDraft } from "./drafts.js";
 import { FreePlay } from "./free-play.js";
 import { Network } from "./network.js";
 import { OwnPayments } from "./paying.js";
@@ -27,8 +30,18 @@ export function OwnLesson(state) {
 }
 
 /** @param {State} state */
+function StepPayment(state, onSubmit) {
+  const { run, step_form: form } = state.seen;
+  const names = form.inputs.find(({ key }) => key === "to").keys;
+  const options = [["", "Choose…"], ...listNameOptions("step", names)];
+  const plain = toFields(form.inputs).map((field) => (field.name === "to" ? { ...field, options } : field));
+  const fields = withDraft(`step ${run} ${form.label}`, plain);
+  return Form({ id: "step", key: form.label, feedback: state, button: form.label, fields, onSubmit });
+}
+
+/** @param {State} state */
 function OwnStep(state) {
-  const { calls, step_form: form } = state.seen;
+  const { calls, people, step_form: form } = state.seen;
   const send = async (id, path, body) => {
     if (path === "calls" && !(await checkBeforeSigning(body))) return;
     await order(path, body);
@@ -36,7 +49,10 @@ function OwnStep(state) {
   };
   if (form) {
     const onSubmit = (values) => act("step", () => send("step", "step", { values }));
-    return StepButton({ form, feedback: state, onSubmit });
+    const isPayment = form.inputs.some(
+      ({ key, keys }) => key === "to" && keys.length > 0 && keys.every((to) => people.includes(to)),
+    );
+    return isPayment ? StepPayment(state, onSubmit) : StepButton({ form, feedback: state, onSubmit });
   }
   const drawCall = (text) =>
     h(

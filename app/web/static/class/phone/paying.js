@@ -4,9 +4,11 @@ import { Form } from "../../components/form.js";
 import { Payments } from "../../components/payment.js";
 import { act, order, showMessage } from "../api.js";
 import { Ledger } from "../ledger.js";
+import { listPlaces } from "../places.js";
 import { checkBeforeSigning, clearPreview, Preview, updatePreview } from "../preview.js";
 import { isTroubled } from "../scenes/chain.js";
 import { store } from "../state.js";
+import { keepDraft, withDraft } from "./drafts.js";
 import { Network } from "./network.js";
 import { Purse } from "./purse.js";
 
@@ -27,45 +29,47 @@ export function OwnPaying(state) {
 }
 
 async function pay(values) {
+  keepDraft("pay", values); // a suggested name has not been typed
   if (!(await checkBeforeSigning(values))) return;
   const { recipient } = await order("payments", values);
   clearPreview();
-  byId("pay")?.reset();
+  keepDraft("pay", {});
   byId("ledger")?.scrollIntoView({ block: "nearest" });
   showMessage({ text: `Sent: ${values.amount} CR to ${recipient}`, near: "pay", isGood: true });
 }
 
 function chooseRecipient(name) {
-  const { to, amount } = byId("pay").elements;
-  to.value = name;
-  amount.focus();
+  keepDraft("pay", { ...store.state.drafts.pay, to: name });
+  byId("pay").elements.amount.focus();
   updatePreview(byId("pay"));
   store.update({ message: null });
 }
 
-function Recipients(people) {
-  const chosen = byId("pay")?.elements.to.value;
-  const drawName = (name) => {
-    const props = { key: name, type: "button", "aria-label": `Recipient ${name}`, "aria-pressed": name === chosen };
-    return h("button", { ...props, onclick: () => chooseRecipient(name) }, name);
+/** @param {State} state */
+function Recipients({ seen, drafts }) {
+  const drawPlace = ({ item: name, isGone }) => {
+    const isChosen = !isGone && name === drafts.pay?.to;
+    const props = { key: name, type: "button", "aria-label": `Recipient ${name}`, "aria-pressed": isChosen };
+    return h("button", { ...props, disabled: isGone, onclick: () => chooseRecipient(name) }, name);
   };
-  return h("div", { id: "recipients" }, people.map(drawName));
+  return h("div", { id: "recipients", "data-steady": true }, listPlaces("recipients", seen.people).map(drawPlace));
 }
 
 /** @param {State} state */
 export function PayForm(state) {
   if (!canPay(state.seen)) return null;
   const people = state.seen.people.map((name) => h("option", { key: name, value: name }, name));
+  const fields = [
+    { name: "to", label: "To", list: "people", required: true },
+    { name: "amount", label: "Coins", inputmode: "decimal", required: true },
+    state.seen.has_messages && { name: "memo", label: "Message", maxlength: 60 },
+  ];
   const form = Form(
     {
       id: "pay",
       feedback: state,
-      lead: [h("h2", null, "Pay a person"), Recipients(state.seen.people)],
-      fields: [
-        { name: "to", label: "To", list: "people", required: true },
-        { name: "amount", label: "Coins", inputmode: "decimal", required: true },
-        state.seen.has_messages && { name: "memo", label: "Message", maxlength: 60 },
-      ].filter(Boolean),
+      lead: [h("h2", null, "Pay a person"), Recipients(state)],
+      fields: withDraft("pay", fields.filter(Boolean)),
       button: "Sign and send",
       onSubmit: (values) => act("pay", () => pay(values)),
     },

@@ -2,6 +2,7 @@
 import { h, plural } from "../../components/dom.js";
 import { Form } from "../../components/form.js";
 import { act, order } from "../api.js";
+import { listNameOptions } from "../places.js";
 import { Network } from "./network.js";
 import { Purse } from "./purse.js";
 
@@ -33,8 +34,10 @@ export function WarGame(state) {
     const name = STRIKES[value.split(" ")[0]] ?? value;
     return [value, `${name}: ${plural(price, "coin")} per minute`];
   });
-  const strike = ({ what, whom, minutes }) =>
-    order("strikes", { text: `${what.replace("half", () => `@${whom}`)} for ${minutes}m` });
+  const strike = ({ what, whom, minutes }) => {
+    if (!whom) throw new Error("Choose a rival who is in the class.");
+    return order("strikes", { text: `${what.replace("half", () => `@${whom}`)} for ${minutes}m` });
+  };
   const form = Form(
     {
       id: "game",
@@ -46,7 +49,7 @@ export function WarGame(state) {
       ],
       fields: [
         { name: "what", label: "Strike", options: strikes },
-        { name: "whom", label: "Rival", options: game.rivals.map((name) => [name, name]) },
+        { name: "whom", label: "Rival", options: listNameOptions("game", game.rivals) },
         { name: "minutes", label: "Minutes", type: "number", min: 1, max: 10, value: 1, required: true },
       ],
       button: "Pay and strike",
