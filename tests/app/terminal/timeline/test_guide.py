@@ -196,6 +196,9 @@ async def test_nothing_is_offered_between_the_dialogs_of_the_race(begun, monkeyp
         await player.press("enter")
         await player.see("Continue the tour")
         assert offers == [""]
+        await player.press("question_mark")
+        await player.see("Tendermint: A group of nodes")
+        await player.press("escape")
         await player.press("enter")
         await player.see("[↵] Watch")
 

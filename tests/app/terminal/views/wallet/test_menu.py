@@ -20,7 +20,7 @@ from app.terminal.views.wallet.accounts import ReceiveDialog
 from app.terminal.views.wallet.menu import MENU
 from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog, UnlockDialog
-from app.terminal.wallet_dialogs.manage import RevealDialog
+from app.terminal.wallet_dialogs.manage import RevealDialog, SheetDialog
 from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
 from app.terminal.wallet_dialogs.steps import WordGrid
@@ -254,7 +254,7 @@ async def test_the_paper_backup_omits_the_words_and_showing_them_needs_the_passw
     async with play_with_coins(home) as player:
         await player.press("escape")
         await choose(player, "show_paper")
-        sheet = await player.expect(TextDialog)
+        sheet = await player.expect(SheetDialog)
         assert "abandon" not in sheet.query_one(TextArea).text
         await player.press("w")
         await player.expect(Dialog)
