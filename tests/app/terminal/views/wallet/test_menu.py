@@ -483,7 +483,7 @@ async def test_a_time_locked_account_is_restored_from_the_paper_backup(home: Pat
         await player.press("f")
         await player.advance_until(lambda: player.payments and player.payments[0].state == "confirmed")
         await choose(player, "show_paper")
-        sheet = (await player.expect(TextDialog)).query_one(TextArea).text
+        sheet = (await player.expect(SheetDialog)).query_one(TextArea).text
         await player.press("escape")
         await choose(player, "delete_wallet")
         await player.see("“Piggy”")
