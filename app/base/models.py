@@ -373,10 +373,19 @@ class Table(Struct, Generic[R], frozen=True):
     """Text to show if there are no rows."""
     explain: Callable[[R], Explanation | None] = lambda _: None
     """Returns the explanation for ``?``, or for enter if the row has no entity."""
+    identify: Callable[[R], object] | None = None
+    """Returns what tells an item from the others while the table changes. By default, its entity or else its row."""
+    is_ranked: bool = False
+    """Whether all items are sorted anew for each update, so that one can move any distance."""
 
     @property
     def count(self) -> int:
         return len(self.items)
+
+    def get_key(self, index: int) -> object:
+        if self.identify is not None:
+            return self.identify(self.items[index])
+        return self.get_entity(index) or index
 
     def get_row(self, index: int) -> Sequence[Cell | str]:
         return self.build_row(self.items[index])
@@ -462,3 +471,8 @@ class Milestone(NamedTuple):
     """The entity that enter opens."""
     why: Explanation | None = None
     """What ``?`` says."""
+
+    @property
+    def key(self) -> object:
+        """What tells it from the other events of a list. Its note and its explanation may change."""
+        return self.time, self.text, self.entity

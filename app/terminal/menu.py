@@ -30,13 +30,14 @@ from app.base.formatting import name_node, shorten_hash, to_sentence
 from app.base.text import cut
 from app.run.address_holders import write_short_address
 from app.run.blocks.index import get_block
+from app.terminal.aiming import act_on_aim
 from app.terminal.shell.forms import Dialog, FormButton
 from app.terminal.shell.keys_in_force import Available, list_available, list_nodes
 from app.terminal.shell.menu import MenuEntry, list_commands
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.explorer.lists import LISTS, open_list
 from app.terminal.views.explorer.mining import MiningPage
-from app.terminal.views.network.node import NodePage, list_switches
+from app.terminal.views.network.node import NodePage, Switch, flip_switch, list_switches
 from app.terminal.views.wallet import menu as wallet
 from app.terminal.wallet_dialogs.program import WalletProgram
 
@@ -76,6 +77,8 @@ def build_menu(app: WalletProgram) -> MenuEntry:
         entries |= of_page
         own_ids += of_page
         entries |= _name_switches(app, screen, entity, entries)
+    for command_id in {*own_ids, "run.bookmark"} & entries.keys():
+        entries[command_id] = _check_first(app, command_id, entries[command_id])
     own_ids.sort(key=partial(_rank, screen))
     first = [entries[command_id] for command_id in _choose_first(entries, own_ids)]
     general = {command_id: entry for command_id, entry in entries.items() if command_id not in own_ids}
@@ -130,6 +133,11 @@ def _build_entry(app: WalletProgram, command: Available) -> MenuEntry:
 # The selected item and its page --------------------------------------------------------------------------------------
 
 
+def _check_first(app: WalletProgram, command_id: str, entry: MenuEntry) -> MenuEntry:
+    """Return an entry that looks whether it still applies when it is chosen."""
+    return entry._replace(act=entry.act and partial(act_on_aim, app, command_id, entry.act))
+
+
 def _is_own(app: WalletProgram, command: Available, entity: Entity | None) -> bool:
     """Return whether a command concerns the selected item or its page."""
     if command.scope not in GLOBAL or command.id in (*MOVING_ON, "thing.why"):
@@ -182,12 +190,25 @@ def _run_on_page(app: WalletProgram, entity: Entity, command_id: str) -> None:
 
 
 def _name_switches(app: WalletProgram, screen: Screen[Any], entity: Entity, entries: Entries) -> Entries:
-    """Return the commands of a node that go both ways, each called what it would do now."""
+    """Return the commands of a node that go both ways. Each is called what it would do now, and does only that."""
     node = screen.get_subject() if isinstance(screen, NodePage) else entity
     if node is None or node.kind != "node":
         return {}
-    titles = {f"node.{name}": title for name, (title, _) in list_switches(app.run_shown, node.key).items()}
-    return {name: entries[name]._replace(title=title) for name, title in titles.items() if name in entries}
+    is_named_after_peer = entity.kind == "node" and entity != node
+    whose = f" ({name_node(app.world, node.key)})" if is_named_after_peer else ""
+    return {
+        f"node.{name}": entries[f"node.{name}"]._replace(
+            title=switch.title + whose, act=partial(_switch, app, node, name, switch)
+        )
+        for name, switch in list_switches(app.run_shown, node.key).items()
+        if f"node.{name}" in entries
+    }
+
+
+def _switch(app: WalletProgram, node: Entity, name: str, switch: Switch) -> None:
+    if not isinstance(app.screen, NodePage):
+        app.open_entity(node)
+    app.input_queue.call(partial(flip_switch, app, node.key, name, switch))
 
 
 def _name(app: WalletProgram, entity: Entity) -> str:

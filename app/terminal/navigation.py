@@ -17,6 +17,7 @@ from app.base.entities import Entity
 from app.base.models import Explanation
 from app.terminal.main_screen import MainScreen
 from app.terminal.obstacles import OBSTACLES, Situation
+from app.terminal.shell.aim import Aim
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.keys_in_force import list_nodes
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -137,6 +138,7 @@ class NavigableProgram(WalletProgram):
     def _open_menu(
         self, build: "Callable[[WalletProgram], MenuEntry]", pointer: Offset | None = None, group: str = ""
     ) -> None:
+        from app.terminal.aiming import take_aim
         from app.terminal.palette import list_offers, read_fault
         from app.terminal.shell.menu import MenuScreen
 
@@ -144,7 +146,13 @@ class NavigableProgram(WalletProgram):
             self.screen.dismiss()
         elif self.session is not None and (menu := build(self)).group:
             searches = () if self.screen.is_modal else (partial(list_offers, self), partial(read_fault, self))
-            self.push_screen(MenuScreen(menu, pointer, group, *searches), self._run_entry)
+            screen = MenuScreen(menu, pointer, group, *searches)
+            screen.when_closed = partial(self.input_queue.call_at_rest, partial(self._end_aim, take_aim(self)))
+            self.push_screen(screen, self._run_entry)
+
+    def _end_aim(self, aim: Aim | None) -> None:
+        if self.aim is aim:  # otherwise, the entry has opened another menu
+            self.release_aim()
 
     def choose_entry(self, title: str) -> None:
         """Do what an entry of the menu does."""

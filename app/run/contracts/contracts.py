@@ -337,6 +337,7 @@ def build_call_table(contract: Deployed, holders: Holders) -> Table[Interaction]
         build_row=build_row,
         name_entity=lambda interaction: Entity("transaction", interaction.signed.id),
         empty=empty,
+        identify=lambda interaction: interaction.signed.id,
     )
 
 
@@ -400,6 +401,7 @@ def build_event_table(contract: Deployed, holders: Holders) -> Table[tuple[Inter
         build_row=build_row,
         name_entity=lambda event_log: Entity("transaction", event_log[0].signed.id),
         empty=empty,
+        identify=lambda event_log: (event_log[0].signed.id, event_log[1]),
     )
 
 

@@ -188,7 +188,16 @@ def build_storage_table(world: World, contract: Deployed, state: State, holders:
         Column("type", 14, kind="sentence"),
         Column("value", 24, is_flexible=True, kind="integer"),
     )
-    return Table(f"Storage {len(rows)}", columns, rows, lambda row: row, empty="Nothing is stored"), is_unfinished
+    table = Table(
+        title=f"Storage {len(rows)}",
+        columns=columns,
+        items=rows,
+        build_row=lambda row: row,
+        empty="Nothing is stored",
+        identify=lambda row: row[0].text,
+        is_ranked=True,
+    )
+    return table, is_unfinished
 
 
 def _build_rows(artifact: Artifact, slot_names: StoragePlaces, words: dict[int, int], holders: Holders) -> list[Row]:

@@ -4,8 +4,9 @@ from textual import events
 from textual.actions import SkipAction
 from textual.reactive import reactive
 
-from app.terminal.widgets.canvas import CanvasWidget, LinesWidget
+from app.terminal.widgets.canvas import CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.lines import LinesWidget
 
 
 class FigureRows(LinesWidget, CanvasWidget, can_focus=True):
@@ -40,10 +41,6 @@ class FigureRows(LinesWidget, CanvasWidget, can_focus=True):
         """Go to a row; -1 is the last. If already at the last one, pass the key on: it then goes to now."""
         if not self.choose(row % max(1, self.count)) and row:
             raise SkipAction
-
-    def action_open(self) -> None:
-        if self.count:
-            self.post_message(self.Opened())
 
     def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
         event.stop()

@@ -52,6 +52,7 @@ class InputQueue:
         self.intercept: Callable[[str], bool] = lambda _: False
         """Sees each key before the screen does, and returns whether it has used it up."""
         self._waiting: deque[events.Event] = deque()
+        self._at_rest: list[Callable[[], object]] = []
         self._turns: asyncio.Task[None] | None = None
         self._dropped_s = -inf
         """When the beginning of a word was dropped, or a further letter of it."""
@@ -114,6 +115,13 @@ class InputQueue:
         """Call a function when all input before it has taken effect."""
         self.put(events.Callback(act))  # type: ignore[arg-type]  # its result is awaited only if it can be
 
+    def call_at_rest(self, act: Callable[[], object]) -> None:
+        """Call a function when the current press has taken effect, before the next one."""
+        if self.is_at_work:
+            self._at_rest.append(act)
+        else:
+            act()
+
     async def _take_turns(self) -> None:
         app = self._app
         end_s = time.process_time() + START_PATIENCE_S
@@ -137,6 +145,8 @@ class InputQueue:
             if isinstance(event, events.Key | events.Paste | events.MouseDown | events.MouseUp | events.Callback):
                 await self._rest(app.focused if _is_letter(event) else None)
                 self._guard.note_rest()
+            while self._at_rest:
+                self._at_rest.pop(0)()
 
     async def _deliver(self, event: events.Event) -> None:
         """Pass an event on. The terminal's own keys also work in dialogs, which hide the program's bindings."""

@@ -145,6 +145,8 @@ class MenuScreen(Modal[Act]):
         self._rows_by_digit: dict[str, int] = {}
         self.moved_in: OptionList | None = None
         """The list, once the user has moved in it: the terminal's cursor then leaves the search field."""
+        self.when_closed: Callable[[], None] = lambda: None
+        """Called however the menu goes, also if another page takes its place."""
 
     def compose(self) -> ComposeResult:
         with Vertical(id="box") as box:
@@ -159,6 +161,10 @@ class MenuScreen(Modal[Act]):
     def on_mount(self) -> None:
         """List the entries."""
         self._show()
+
+    def on_unmount(self) -> None:
+        """Report that the menu has gone."""
+        self.when_closed()
 
     def list_keys(self) -> list[tuple[str, str]]:
         """Return how to use the menu."""

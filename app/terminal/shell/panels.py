@@ -25,9 +25,9 @@ from app.run.session import Session
 from app.terminal.shell.accessibility import is_field
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.widgets.block_strip import BlockStrip
-from app.terminal.widgets.canvas import LinesWidget
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import build_key_link
+from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.node_panel import NodePanel
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.timeline import Timeline
@@ -36,6 +36,7 @@ from app.terminal.widgets.vote_grid import VoteGrid
 from app.timeline.locations import Location, write_subject
 
 if TYPE_CHECKING:
+    from app.terminal.shell.aim import Aim
     from app.terminal.shell.program import Program
     from app.terminal.shell.run_screen import RunScreen
 
@@ -188,17 +189,40 @@ class Choosing(_Base):
             return Entity("block", bytes.fromhex(focused.selected.block)), None
         return None, None
 
+    @property
+    def aim(self) -> "Aim | None":
+        """What a menu that was opened here is about."""
+        return self.app.get_aim(self)
+
+    def get_aimed(self) -> tuple[Entity | None, Explanation | None]:
+        """Return what ``get_chosen`` does, unless a menu names something else.
+
+        An entity that has left its line loses that line's explanation, which may no longer be true.
+        """
+        chosen = self.get_chosen()
+        if self.aim is None:
+            return chosen
+        entity, why = self.aim.chosen
+        focused = self.screen.focused
+        if chosen[0] == entity and not (isinstance(focused, LinesWidget) and focused.has_lost_item):
+            return chosen
+        return entity, why if entity is None else None
+
+    def get_aimed_subject(self) -> Entity | None:
+        """Return the screen's subject, as it was when a menu was opened."""
+        return self.get_subject() if self.aim is None else self.aim.subject
+
     def get_focused_entity(self) -> Entity | None:
         """Return the selected entity, or the screen's subject."""
-        return self.get_chosen()[0] or self.get_subject()
+        return self.get_aimed()[0] or self.get_aimed_subject()
 
     def get_why(self) -> Explanation | None:
         """Return the selected line's own explanation."""
-        return self.get_chosen()[1]
+        return self.get_aimed()[1]
 
     def open_chosen(self) -> None:
         """Open the selected entity, or explain the line if it has none."""
-        entity = self.get_chosen()[0]
+        entity = self.get_aimed()[0]
         if entity is None:
             self.screen.action_why()
         else:
@@ -208,8 +232,8 @@ class Choosing(_Base):
         """Copy the selected field's entity, or else its whole value."""
         focused = self.screen.focused
         assert isinstance(focused, FieldList)
-        field = focused.fields[focused.cursor]
-        if field.entity is not None:
+        field = None if focused.has_lost_item else focused.fields[focused.cursor]
+        if field is None or field.entity is not None:
             self.screen.action_copy()
         else:
             copy_text(self.app, clean_lines(field.whole or field.value), field.label.strip())
@@ -217,7 +241,7 @@ class Choosing(_Base):
     def _open(self) -> None:
         self.open_chosen()
 
-    on_canvas_widget_opened = on_virtual_table_row_opened = _open
+    on_painted_widget_opened = on_virtual_table_row_opened = _open
 
 
 class Panels(Choosing):

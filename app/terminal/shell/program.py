@@ -24,6 +24,7 @@ from textual.filter import LineFilter
 from textual.geometry import Offset
 from textual.notifications import Notification, Notify
 from textual.screen import Screen
+from textual.widgets import Static
 
 from app.base.background import IS_POSSIBLE
 from app.base.crash_report import describe_crash
@@ -33,6 +34,7 @@ from app.base.models import Explanation, WorkView
 from app.base.storage.paths import get_saves, get_settings_file, get_shipped_saves, get_shipped_themes, get_themes
 from app.base.text import clean, fit
 from app.terminal.shell.accessibility import find_cursor, is_field
+from app.terminal.shell.aim import Aim
 from app.terminal.shell.input_queue import InputQueue
 from app.terminal.shell.life_cycle import LifeCycle
 from app.terminal.shell.output import Changes
@@ -128,6 +130,8 @@ class Program(BaseApp):
         """The run of the class that this program serves. It stays open during a visit."""
         self.last_refusal: Explanation | None = None
         """Explained by ``?`` if nothing is selected."""
+        self.aim: Aim | None = None
+        """What the open menu is about."""
         self.waits = Waits(self, self.show)
         self.life_cycle = LifeCycle(self, self.waits, lambda: self.session)
         self.press_guard = PressGuard(self)
@@ -157,6 +161,17 @@ class Program(BaseApp):
     @abstractmethod
     def action_menu(self, pointer: Offset | None = None) -> None:
         """Open the menu, near a click if there was one."""
+
+    def get_aim(self, stage: object) -> Aim | None:
+        """Return what the menu is about if it was opened on a page or a view, and in the run on screen."""
+        aim = self.aim
+        return aim if aim is not None and aim.stage is stage and aim.world is self.world else None
+
+    def release_aim(self) -> None:
+        """Let the selection follow the run again."""
+        for lines in () if self.aim is None else self.aim.lists:
+            lines.unpin()
+        self.aim = None
 
     def choose_entry(self, title: str) -> None:
         """Do what an entry of the menu does."""
@@ -499,6 +514,13 @@ class Program(BaseApp):
                 self.settings.change("theme", self.theme)
             except ChainroomError as error:
                 self.show_notice(f"The theme was not saved: {describe_error(error)}", "warning")
+
+    def on_text_selected(self) -> None:
+        """Repaint texts when the mouse's button is released. While it is down, Textual paints links as plain text."""
+        for screen in self.screen_stack:
+            for text in screen.query(Static):
+                if text.is_on_screen:
+                    text.refresh()
 
     def reduce_update(self, update: ChopsUpdate, *, is_synced: bool) -> Changes:
         """Write only the cells that have changed."""

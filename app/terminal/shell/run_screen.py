@@ -23,12 +23,13 @@ from app.terminal.shell.hints import build_hints
 from app.terminal.shell.keys_in_force import explain_key
 from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program
-from app.terminal.widgets.canvas import LinesWidget
 from app.terminal.widgets.caption_bar import CaptionBar
 from app.terminal.widgets.header import HeaderBar, TabBar
 from app.terminal.widgets.internals import BaseScreen, ToggleButton, get_key_bindings
 from app.terminal.widgets.invitation_bar import InvitationBar
 from app.terminal.widgets.key_hints import Hint, KeyHints
+from app.terminal.widgets.lines import LinesWidget
+from app.terminal.widgets.node_panel import NodePanel
 from app.terminal.widgets.phase import Phased
 from app.terminal.widgets.transport_bar import TransportBar
 from app.terminal.widgets.workers import start_worker
@@ -135,13 +136,21 @@ class RunScreen(Phased, BaseScreen):
             )
 
     def on_key(self, event: events.Key) -> None:
-        """Say why a key can't work now. Keep ``home`` in a form or a list from leaving the moment."""
+        """Say why a key can't work now. Keep ``home`` in a form or a list from leaving the moment.
+
+        A node's panel has the focus when its page opens, so it leaves the key to the clock.
+        """
         if problem := explain_key(self, event.key, self.get_focused_entity):
             event.stop()
             event.prevent_default()
             self.app.show_notice(problem)
         focused = self.focused
-        if event.key != "home" or focused is None or get_key_bindings(focused, "home"):
+        if (
+            event.key != "home"
+            or focused is None
+            or get_key_bindings(focused, "home")
+            or isinstance(focused, NodePanel)
+        ):
             return
         if isinstance(focused, LinesWidget):
             focused.choose(0)

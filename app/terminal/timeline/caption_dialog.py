@@ -15,6 +15,7 @@ from app.terminal.widgets.workers import start_worker
 from app.timeline.locations import LOCATION, Location, put_location, read_location
 from app.timeline.slides import find_index, is_caption, list_slides
 from chain.replay import Bookmark
+from chain.units import TimeUs
 
 CAPTION_LETTERS: Final = 200
 NOTE_LETTERS: Final = 1000
@@ -32,12 +33,23 @@ CONTACTS: Final = "In chainroom watch and in exports, your contacts appear as ad
 
 
 def ask_caption(app: WalletProgram) -> None:
-    """Edit the bookmark of this moment, which is set first if there is none."""
-    location = find_location(app)
-    _edit(app, _find_bookmark(app, location), location)
+    """Edit the bookmark of the moment at which the menu was opened. It is set first if there is none."""
+    session = app.run_shown
+    aim = app.aim
+    location = find_location(app) if aim is None else aim.location
+    if aim is None or aim.at_us == session.cursor_us:
+        _edit(app, _find_bookmark(app, location), location)
+    else:
+        _edit(app, None, location, at_us=aim.at_us)
 
 
-def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, after: Bookmark | None = None) -> None:
+def _edit(
+    app: WalletProgram,
+    bookmark: Bookmark | None,
+    location: Location,
+    after: Bookmark | None = None,
+    at_us: TimeUs | None = None,
+) -> None:
     """Edit a bookmark, or a new one. What has changed is saved when the dialog closes."""
     session = app.run_shown
     before = tuple(session.bookmarks)
@@ -54,15 +66,15 @@ def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, aft
     def close(_: object) -> None:
         app.attempt(keep)
 
-    form = _build_form(app, bookmark or _set_bookmark(session, after), location)
+    form = _build_form(app, bookmark or _set_bookmark(session, after, at_us), location)
     app.push_screen(Dialog(form), close)
 
 
-def _set_bookmark(session: Session, after: Bookmark | None) -> Bookmark:
-    """Add a bookmark directly after another, or else at the cursor."""
+def _set_bookmark(session: Session, after: Bookmark | None, at_us: TimeUs | None) -> Bookmark:
+    """Add a bookmark directly after another, or else at a moment: by default, at the cursor."""
     name = f"bookmark {len(session.bookmarks) + 1}"
     if after is None:
-        return session.bookmark(name)
+        return session.bookmark(name, at_us)
     added = Bookmark(after.time_us, name)
     session.bookmarks.add(added, after)
     return added

@@ -89,17 +89,18 @@ async def ask_protocol(app: WalletProgram) -> None:
         "Replay the same accounts, payments and faults under another protocol. This run is kept, so you can compare "
         "the two."
     )
+    payment = find_target(app.screen, "thing.follow")
     protocol = await app.push_screen_wait(ChoiceDialog(TITLE, list_protocols(app.run_shown), lead=lead))
     if protocol:
-        await replay_under(app, protocol)
+        await replay_under(app, protocol, selected=payment and Hash(payment.key))
 
 
-async def replay_under(app: WalletProgram, protocol: str, *, is_tour: bool = False) -> None:
+async def replay_under(
+    app: WalletProgram, protocol: str, *, selected: Hash | None = None, is_tour: bool = False
+) -> None:
     """Replay the run under a protocol, continue there, and compare the two. The user can cancel."""
     _check_own(app)
     session = app.run_shown
-    entity = None if is_tour else find_target(app.screen, "thing.follow")
-    selected = None if entity is None else Hash(entity.key)
     was_playing = session.is_playing
     session.is_playing = False
     try:

@@ -203,7 +203,8 @@ class ReviewDialog(Dialog):
             self._preview = self.app.contract_lookup.preview(self.draft.account.address, self.draft.transaction)
 
     def _show_verdict(self) -> None:
-        refusal = describe_refusal(self.draft)
+        lateness = self.app.payments.explain_lateness(self.draft)
+        refusal = lateness or describe_refusal(self.draft)
         if refusal != str(self._refusal.content):
             self._refusal.update(refusal)
         self._refusal.display = bool(refusal)
@@ -212,6 +213,10 @@ class ReviewDialog(Dialog):
         self._show_outage(None if refusal else self._outlook.outage)
         self._note.display = not (refusal or self._outage.display)
         button = self.form.main
+        if lateness and button.has_focus:
+            self._back.focus()
+        button.display = not lateness
+        button.disabled = bool(lateness)
         variant: ButtonVariant = "warning" if refusal else "primary"
         if button.variant != variant:
             button.variant = variant

@@ -48,7 +48,7 @@ from app.views.wallet.multisig_proposals import (
     parse_proposal,
 )
 from app.views.wallet.payment_history import describe_other
-from app.views.wallet.payments import Draft, build_action
+from app.views.wallet.payments import Draft, build_action, explain_too_late
 from app.views.wallet.proposal_obstacles import find_proposal_obstacle
 from app.views.wallet.scheduled_payments import Scheduled
 from chain.errors import ChainroomError, InvalidTransaction, describe_error
@@ -98,6 +98,8 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
     if answer is not True:
         return False
     draft = dialog.draft
+    if lateness := app.payments.explain_lateness(draft):
+        raise ChainroomError(lateness)
     if app.payments.renew(draft).transaction.nonce != draft.transaction.nonce:  # unlocking let a scheduled one go
         return await review_and_send(app, draft, "Another payment was sent first, so this one has a new nonce.", title)
     submit(app, app.payments.sign(draft))
@@ -114,6 +116,7 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> bool:
         app.payments.submit(signed)
     except InvalidTransaction as error:
         refusal = error
+    app.payments.confirmed = signed.id
     is_payment = isinstance(signed.transaction.action, Transfer)  # batches, calls and votes have their own pages
     if is_payment and find_page("timeline.follow:follow_signed")(app, signed.id):
         return refusal is None
@@ -149,11 +152,8 @@ async def _watch_spread(app: WalletProgram, signed: SignedTransaction) -> None:
 
 def explain_no_replacement(payment: Payment | None) -> str:
     """Return why a payment can't be sped up or cancelled; empty if it can."""
-    if payment is not None and payment.is_outgoing and payment.view.height is not None:
-        return (
-            f"It is too late: this payment is already in block {payment.view.height}. "
-            "Only the recipient can send it back."
-        )
+    if payment is not None and payment.is_outgoing and (lateness := explain_too_late(payment.view)):
+        return lateness
     if payment is None or not payment.is_outgoing or not payment.view.is_waiting:
         return "Select one of your pending payments first."
     return ""
@@ -292,8 +292,11 @@ async def list_scheduled(app: WalletProgram) -> None:
         source = f", from the wallet “{wallet_name}”" if wallet_name else ""
         items.append(Choice(str(index), when, f"{entry.describe_amount(app.ledger)} to {whom}{source}"))
     chosen = await app.push_screen_wait(ChoiceDialog("Scheduled payments · enter cancels one", items))
-    if chosen is not None and app.wallets.schedule.remove(entries[int(chosen)][0]):
-        app.show_notice("The scheduled payment has been cancelled.")
+    if chosen is None:
+        return
+    if not app.wallets.schedule.remove(entries[int(chosen)][0]):
+        raise ChainroomError("It is too late: this payment fell due while the list was open. See the history.")
+    app.show_notice("The scheduled payment has been cancelled.")
 
 
 # Multisig payments ----------------------------------------------------------------------------------------------------

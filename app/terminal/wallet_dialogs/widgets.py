@@ -11,8 +11,9 @@ from app.base.text import clean, cut
 from app.run.payments.fee_estimates import FeeChoice
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.buttons import GAP, draw_button, measure_offer
-from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import Offer, bind
+from app.terminal.widgets.lines import LinesWidget
 from app.views.wallet.payment_history import format_fee
 
 Span = tuple[str, Tone]
@@ -105,6 +106,9 @@ class FeePicker(LinesWidget, CanvasWidget, can_focus=True):
 
     def choose(self, entity: int) -> bool:
         return super().choose(entity) and self.post_message(self.FeeChosen())
+
+    def action_open(self) -> None:
+        """A second click opens nothing."""
 
     def action_take(self) -> None:
         """Confirm the selected fee."""

@@ -22,7 +22,6 @@ from textual.widget import Widget
 from app.base.glyphs import to_ascii
 from app.terminal.widgets.keys import Offer
 from app.terminal.widgets.pens import PEN, build_pens
-from app.terminal.widgets.run_memory import OfRun
 
 _FINGER: Final = ((0, 0), (0, -1), (0, 1), (-1, 0), (1, 0), (-2, 0), (2, 0))
 """The cells that a finger can mean, relative to the one it touches."""
@@ -129,6 +128,9 @@ class PaintedWidget(Widget):
     """Styles by pen number, from the last paint. A click can come before the first one."""
     _pen_key: Any = None
 
+    class Opened(Message):
+        """The user opened the selected entity."""
+
     def __init__(self, *, empty: str | None = None, **options: Any) -> None:
         super().__init__(**options)
         self.empty = self.empty if empty is None else empty
@@ -199,9 +201,6 @@ class CanvasWidget(PaintedWidget):
 
     _is_old = True
 
-    class Opened(Message):
-        """The user opened the selected entity."""
-
     def __init__(self, *shown: Any, **options: Any) -> None:
         super().__init__(**options)
         if shown:
@@ -257,30 +256,3 @@ class CanvasWidget(PaintedWidget):
             if cell in self.canvas.entities:
                 return self.canvas.entities[cell]
         return None
-
-
-class LinesWidget(PaintedWidget):
-    """A list of lines with a cursor."""
-
-    cursor: OfRun[reactive[int]] = reactive(0)
-
-    @property
-    def count(self) -> int:
-        """The number of lines."""
-        raise NotImplementedError
-
-    def choose(self, entity: int) -> bool:
-        """Move the cursor to a line, clamped to the list. Return whether it moved."""
-        index = max(0, min(entity, self.count - 1))
-        if not self.count or index == self.cursor:
-            return False
-        self.cursor = index
-        return True
-
-    def action_move(self, step: int) -> None:
-        self.choose(self.cursor + step)
-
-
-def get_first_line(first: int, cursor: int, count: int, rows: int) -> int:
-    """Return the first visible line, scrolling as little as possible to keep the cursor in view."""
-    return max(0, min(first, cursor, count - rows), cursor - rows + 1)

@@ -13,8 +13,9 @@ from textual.reactive import reactive
 
 from app.base.models import NamedValue
 from app.base.text import abridge, clean, clip, fit
-from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget, get_first_line
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.lines import LinesWidget, get_first_line
 from app.terminal.widgets.run_memory import OfRun
 
 _MAX_LABEL_CELLS: Final = 14
@@ -33,7 +34,9 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
     ]
     empty = "Nothing chosen"
     fields: OfRun[reactive[tuple[NamedValue, ...]]] = reactive(())
-    _top: OfRun[int] = 0
+
+    class FieldChosen(Message):
+        """The cursor moved to another field."""
 
     class CopyAsked(Message):
         """The user copied the selected field. The screen decides what to copy, and confirms it."""
@@ -42,12 +45,17 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
     def count(self) -> int:
         return len(self.fields)
 
+    def get_key(self, index: int) -> object:
+        return self.fields[index].key
+
     def show(self, fields: tuple[NamedValue, ...]) -> None:
-        """Update the fields. The cursor stays on the same key, if present."""
+        """Update the fields."""
         if fields != self.fields:
-            key = self.fields[self.cursor].key if self.cursor < self.count else ""
             self.fields = fields
-            self.cursor = next((index for index, field in enumerate(fields) if field.key == key), 0)
+            self.follow_selection()
+
+    def choose(self, entity: int) -> bool:
+        return super().choose(entity) and self.post_message(self.FieldChosen())
 
     def draw(self, canvas: Canvas) -> None:
         if not self.fields:
@@ -57,13 +65,13 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
         rows = _list_rows(self.fields, cells=measure_value_cells(self.fields, canvas.width), height=canvas.height)
         chosen = [y for y, (index, _) in enumerate(rows) if index == self.cursor]
         for y in reversed(chosen):
-            self._top = get_first_line(self._top, y, len(rows), canvas.height)
-        for y, (index, field) in enumerate(rows[self._top : self._top + canvas.height]):
+            self.first_line = get_first_line(self.first_line, y, len(rows), canvas.height)
+        for y, (index, field) in enumerate(rows[self.first_line : self.first_line + canvas.height]):
             self._draw_field(canvas, y, field, label)
             canvas.paint(0, y, canvas.width, self.cursor_pen if index == self.cursor else None, index)
-        if self._top + canvas.height < len(rows):
+        if self.first_line + canvas.height < len(rows):
             canvas.put(canvas.width - 1, canvas.height - 1, "↓", "muted")
-        if self._top:
+        if self.first_line:
             canvas.put(canvas.width - 1, 0, "↑", "muted")
 
     def _draw_field(self, canvas: Canvas, y: int, field: NamedValue, label: int) -> None:
@@ -85,12 +93,8 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
         if canvas.width - x - 1 >= needed:
             canvas.put(canvas.width - 1 - needed, y, tail, "muted")
 
-    def action_open(self) -> None:
-        if self.fields:
-            self.post_message(self.Opened())
-
     def action_copy(self) -> None:
-        if self.fields:
+        if self.selected_key is not None:
             self.post_message(self.CopyAsked())
 
 

@@ -5,8 +5,9 @@ from typing import Final, NamedTuple
 from textual.message import Message
 
 from app.base.text import wrap
-from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.run_memory import LASTING
 
 PICTURE_CELLS: Final = 22
@@ -104,9 +105,6 @@ class Gallery(LinesWidget, CanvasWidget, can_focus=True):
         index = self.cursor + step * _count_columns(self.size.width)
         if 0 <= index < self.count:
             self.choose(index)
-
-    def action_open(self) -> None:
-        self.post_message(self.Opened())
 
 
 def _count_columns(width: int) -> int:

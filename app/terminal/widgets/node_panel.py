@@ -1,23 +1,20 @@
-"""A node in a narrow column: its properties, then the events it saw, newest first.
-
-The selected event stays selected while newer ones push it down.
-"""
+"""A node in a narrow column: its properties, then the events it saw, newest first."""
 
 from typing import Final
 
 from rich.cells import cell_len
-from textual.reactive import reactive
 
 from app.base.models import Milestone, NamedValue
 from app.base.text import abridge, clean, clip, cut
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.lines import LinesWidget, get_first_line
 from app.terminal.widgets.run_memory import OfRun
 
 LABEL_CELLS: Final = 10
 
 
-class NodePanel(CanvasWidget, can_focus=True):
+class NodePanel(LinesWidget, CanvasWidget, can_focus=True):
     """A node's properties, and the events it saw."""
 
     BINDINGS = [
@@ -27,15 +24,19 @@ class NodePanel(CanvasWidget, can_focus=True):
     ]
     fields: tuple[NamedValue, ...] = ()
     events: OfRun[tuple[Milestone, ...]] = ()
-    chosen: OfRun[reactive[Milestone | None]] = reactive(None)
-    """None follows the newest event."""
+
+    @property
+    def count(self) -> int:
+        return len(self.events)
+
+    def get_key(self, index: int) -> object:
+        return self.events[index].key
 
     def show(self, fields: tuple[NamedValue, ...], events: tuple[Milestone, ...]) -> None:
         """Update the properties and events."""
         self.fields = fields
         self.events = events
-        if self.chosen not in events:
-            self.chosen = None
+        self.follow_selection()
         self.redraw()
 
     def draw(self, canvas: Canvas) -> None:
@@ -49,12 +50,11 @@ class NodePanel(CanvasWidget, can_focus=True):
         if not self.events:
             canvas.put(1, y, "nothing yet", "muted")
         room = max(0, canvas.height - y)
-        index = self._get_index()
-        first = max(0, index - room + 1)
-        for number, event in enumerate(self.events[first : first + room]):
-            self._draw_event(canvas, y + number, event)
-            pen = "cursor" if self.has_focus and first + number == index else None
-            canvas.paint(0, y + number, canvas.width, pen, event)
+        self.first_line = first = get_first_line(self.first_line, self.cursor, self.count, room)
+        for index, event in enumerate(self.events[first : first + room], first):
+            self._draw_event(canvas, y + index - first, event)
+            pen = "cursor" if self.has_focus and index == self.cursor else None
+            canvas.paint(0, y + index - first, canvas.width, pen, index)
 
     def _draw_field(self, canvas: Canvas, y: int, field: NamedValue) -> None:
         canvas.put(1, y, cut(field.label, LABEL_CELLS - 1), "muted")
@@ -72,22 +72,6 @@ class NodePanel(CanvasWidget, can_focus=True):
         canvas.put(x, y, abridge(event.text, max(1, note_x - x - bool(note))), event.tone)
         canvas.put(note_x, y, note, "key" if event.why else "muted")
 
-    def _get_index(self) -> int:
-        return self.events.index(self.chosen) if self.chosen in self.events else 0
-
     def get_chosen(self) -> Milestone | None:
         """Return the selected event."""
-        return self.events[self._get_index()] if self.events else None
-
-    def choose(self, entity: Milestone) -> bool:
-        is_new = entity != self.chosen
-        self.chosen = entity
-        return is_new
-
-    def action_move(self, step: int) -> None:
-        if self.events:
-            self.chosen = self.events[max(0, min(len(self.events) - 1, self._get_index() + step))]
-
-    def action_open(self) -> None:
-        if self.events:
-            self.post_message(self.Opened())
+        return self.events[self.cursor] if self.events else None

@@ -7,8 +7,9 @@ from textual.reactive import reactive
 
 from app.base.models import Milestone
 from app.base.text import abridge, clip
-from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.run_memory import OfRun
 
 TIME_CELLS: Final = 12
@@ -35,7 +36,10 @@ class Timeline(LinesWidget, CanvasWidget, can_focus=True):
     def show(self, events: tuple[Milestone, ...]) -> None:
         """Update the events."""
         self.events = events
-        self.cursor = max(0, min(self.cursor, self.count - 1))
+        self.follow_selection()
+
+    def get_key(self, index: int) -> object:
+        return self.events[index].key
 
     def draw(self, canvas: Canvas) -> None:
         """Draw the events around the selected one, with two rows each if there is room."""
@@ -60,7 +64,3 @@ class Timeline(LinesWidget, CanvasWidget, can_focus=True):
         if note and end + cell_len(note) + 3 <= canvas.width:
             canvas.put(canvas.width - 1 - cell_len(note), y, note, "muted")
         canvas.paint(0, y, canvas.width, "cursor" if index == self.cursor and self.has_focus else None, index)
-
-    def action_open(self) -> None:
-        if self.events:
-            self.post_message(self.Opened())

@@ -16,9 +16,11 @@ from textual.strip import Strip
 from app.base.cells import shorten_cell
 from app.base.models import Cell, Column, Table
 from app.base.text import clean, cut, fit, wrap
-from app.terminal.widgets.canvas import Canvas, LinesWidget
+from app.terminal.widgets.canvas import Canvas
 from app.terminal.widgets.keys import bind, find_offer
+from app.terminal.widgets.lines import LinesWidget, get_first_line
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.selection import GetKey
 
 Row = Sequence[Cell | str]
 HEADER_ROWS = 1
@@ -46,6 +48,7 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
     empty = "Nothing here yet"
     count: OfRun[int] = 0
     get_row: OfRun[Callable[[int], Row]] = staticmethod(lambda _: ())
+    _get_key: OfRun[GetKey | None] = None
     model: OfRun[Table[Any]] = Table("", (), (), list)
     cursor: reactive[int] = reactive(0, repaint=False)
 
@@ -76,12 +79,13 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         self.count = count
         self.get_row = get_row
 
-    def show(self, count: int, get_row: Callable[[int], Row] | None = None) -> None:
-        """Update the rows and repaint."""
+    def show(self, count: int, get_row: Callable[[int], Row] | None = None, get_key: GetKey | None = None) -> None:
+        """Update the rows and repaint. Rows that can move need ``get_key``."""
         self.count = count
         self.get_row = get_row or self.get_row
-        self.cursor = max(0, min(self.cursor, count - 1))
+        self._get_key = get_key
         self.virtual_size = Size(1, count + HEADER_ROWS)  # only the height matters: rows are as wide as the table
+        self.follow_selection()
         self.refresh()
 
     def show_table(self, table: Table[Any]) -> None:
@@ -89,7 +93,27 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         self.model = table
         self.columns = table.columns
         self.empty = table.empty
-        self.show(table.count, table.get_row)
+        self.show(table.count, table.get_row, table.get_key)
+
+    def get_key(self, index: int) -> object:
+        return index if self._get_key is None else self._get_key(index)
+
+    @property
+    def reach(self) -> int:
+        return self.count if self.model.is_ranked else super().reach
+
+    def keep_view(self, former_cursor: int) -> None:
+        """Scroll with the chosen row. Keep it in view, unless the user has scrolled away from it."""
+        former_top = self.scroll_offset.y
+        top = former_top and former_top + self.cursor - former_cursor
+        page = self._get_page()
+        if former_top <= former_cursor < former_top + page:
+            top = get_first_line(top, self.cursor, self.count, page)
+        self._scroll_to_row(top)
+
+    def forget_selection(self, row: int = 0) -> None:
+        super().forget_selection(row)
+        self._scroll_to_cursor()
 
     def refresh_row(self, index: int | None) -> None:
         """Repaint a row if it is visible."""
@@ -106,7 +130,7 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
 
     def on_mount(self) -> None:
         """Set the scrollable size."""
-        self.show(self.count)
+        self.show(self.count, get_key=self._get_key)
 
     def get_widths(self, width: int) -> list[int]:
         """Return column widths: 0 for columns that don't fit. Flexible columns share the remaining space."""
@@ -147,15 +171,24 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         """Move the cursor, scroll to it, and post a message."""
         if not super().choose(entity):
             return False
-        top = self.scroll_offset.y
-        page = self._get_page()
-        if not top <= self.cursor < top + page:
-            top = self.cursor if self.cursor < top else self.cursor - page + 1
-            self.scroll_to(y=top, animate=False, force=True, immediate=True)
+        self._scroll_to_cursor()
         return self.post_message(self.RowChosen(self, self.cursor))
 
+    def choose_quietly(self, row: int) -> None:
+        """Choose a row that the screen has selected in another way, without a message."""
+        with self.prevent(self.RowChosen):
+            self.choose(row)
+
+    def _scroll_to_cursor(self) -> None:
+        self._scroll_to_row(get_first_line(self.scroll_offset.y, self.cursor, self.count, self._get_page()))
+
+    def _scroll_to_row(self, top: int) -> None:
+        if top != self.scroll_offset.y:
+            self.scroll_to(y=top, animate=False, force=True, immediate=True)
+
     def _get_page(self) -> int:
-        return max(1, self.size.height - HEADER_ROWS)
+        """Return the rows in view. A hidden table has as many as it had last."""
+        return max(1, self.outer_size.height - self.gutter.height - HEADER_ROWS)
 
     def action_page(self, step: int) -> None:
         """Move by a page."""
@@ -166,9 +199,8 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         if not self.choose(row % max(1, self.count)) and row:
             raise SkipAction
 
-    def action_open(self) -> None:
-        if self.count:
-            self.post_message(self.RowOpened(self, self.cursor))
+    def post_opened(self) -> None:
+        self.post_message(self.RowOpened(self, self.cursor))
 
     def get_entity_at(self, event: events.MouseEvent) -> Any:
         """Return the row under the mouse, or for a click on the text of an empty table, the key that it offers."""

@@ -12,8 +12,9 @@ from textual.reactive import reactive
 
 from app.base.models import Grid, GridCell, GridRow
 from app.base.text import clean, clip, cut, fit, wrap
-from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.lines import get_first_line
 from app.terminal.widgets.run_memory import OfRun
 
 MAX_LABEL_CELLS: Final = 16

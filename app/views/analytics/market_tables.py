@@ -33,7 +33,15 @@ def build_token_table(ratings: list[TokenRating]) -> Table[TokenRating]:
         Column("weakest part", 20, is_flexible=True, kind="sentence"),
     )
     empty = "This run has no tokens. Try the token-market scenario."
-    return Table("Tokens", columns, ratings, build_row, empty=empty, explain=explain)
+    return Table(
+        title="Tokens",
+        columns=columns,
+        items=ratings,
+        build_row=build_row,
+        empty=empty,
+        explain=explain,
+        identify=lambda rating: rating.address,
+    )
 
 
 def describe_weights(mix: Mix) -> str:

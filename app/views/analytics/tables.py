@@ -63,7 +63,14 @@ def build_table(readings: Readings, unfolded: Collection[MetricGroup]) -> Table[
         trend = Cell(draw_trend(readings, item, TREND_CELLS), "muted")
         return f"  {item.replace('_', ' ')}", format_value(now[item]), readings.analysis.metrics[item].unit, trend
 
-    return Table("Metrics", COLUMNS, items, build_row, explain=lambda item: explain(readings, item))
+    return Table(
+        title="Metrics",
+        columns=COLUMNS,
+        items=items,
+        build_row=build_row,
+        explain=lambda item: explain(readings, item),
+        identify=lambda item: item,
+    )
 
 
 def list_points(readings: Readings, name: str) -> list[tuple[int, float]]:

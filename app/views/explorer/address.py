@@ -270,6 +270,7 @@ def _build_history(views: TransactionViews, holders: Holders, address: Address, 
         name_entity=_name_entity,
         empty=empty,
         explain=lambda row: explain_income(row) if isinstance(row, Income) else None,
+        identify=lambda row: row.key if isinstance(row, Income) else row.id,
     )
 
 

@@ -82,6 +82,7 @@ def _build_callers(world: World, contract: Deployed, holders: Holders) -> Table[
         build_row=build_row,
         name_entity=lambda who: Entity("address", who),
         empty=empty,
+        is_ranked=True,
     )
 
 

@@ -82,6 +82,7 @@ def build_rich_list(simulation: Simulation, holders: Holders, at_us: TimeUs) -> 
         build_row=build_row,
         name_entity=lambda index: Entity("address", ranked[index][1]),
         empty="No account has a balance",
+        is_ranked=True,
     )
     meaning = (
         "These are the balances at the head of the canonical chain. One person can have many accounts, because the "

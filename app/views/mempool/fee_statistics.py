@@ -92,7 +92,8 @@ def build_ladder(mempool: Mempool, interval_us: int, own_tip: int | None) -> Tab
         )
 
     tips = sorted({steps * ledger.price_step for steps in LADDER} | ({own_tip} if own_tip is not None else set()))
-    return Table("What a fee buys", _LADDER_COLUMNS, [quote(mempool, tip, interval_us) for tip in tips], build_row)
+    quotes = [quote(mempool, tip, interval_us) for tip in tips]
+    return Table("What a fee buys", _LADDER_COLUMNS, quotes, build_row, identify=lambda quoted: quoted.tip)
 
 
 def describe_quote(quote: Quote | None, ledger: LedgerParameters) -> str:

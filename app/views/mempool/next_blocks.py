@@ -87,4 +87,5 @@ def build_waiting_table(
         name_entity=lambda entry: Entity("transaction", entry.signed.id),
         empty="The mempool is empty. Send a payment (s)",
         explain=lambda entry: explain_transaction(views, entry.signed.id, title),
+        is_ranked=True,
     )

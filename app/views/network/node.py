@@ -344,6 +344,7 @@ def build_mempool_table(world: World, node: int, at_us: TimeUs) -> Table[int]:
         name_entity=lambda index: Entity("transaction", waiting[index].id),
         empty="The mempool is empty",
         explain=lambda index: explain_transaction(views, waiting[index].id, f"tx {waiting[index].id.hex()[:4]} waits"),
+        is_ranked=True,
     )
 
 

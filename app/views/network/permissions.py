@@ -140,7 +140,15 @@ def build_refusals(world: World, at_us: TimeUs) -> Table[Record]:
     records = get_index(world).access_refusals
     refused = records[: bisect_right(records, at_us, key=lambda record: record.time_us)][::-1]
     empty = "No refusals yet"
-    return Table("Refused", _REFUSAL_COLUMNS, refused, build_row, empty=empty, explain=explain_refusal)
+    return Table(
+        title="Refused",
+        columns=_REFUSAL_COLUMNS,
+        items=refused,
+        build_row=build_row,
+        empty=empty,
+        explain=explain_refusal,
+        identify=lambda record: record,
+    )
 
 
 def explain_refusal(record: Record) -> Explanation:
@@ -179,6 +187,7 @@ def build_payloads(world: World, node: int, at_us: TimeUs) -> Table[PayloadRecor
         build_row,
         empty="Members haven't shared anything yet",
         explain=lambda record: explain_payload(world, record.commitment, node, at_us),
+        identify=lambda record: record.commitment,
     )
 
 

@@ -24,7 +24,7 @@ from app.run.payments.outlook import Outlook, compute_outlook
 from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.payments.signing import SPARE_PERCENT, open_state, sign, sign_action
 from app.run.payments.tokens import Token
-from app.run.payments.transaction_view import TransactionViews
+from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.run.session import PAST, Session
 from app.views.wallet.balances import MAX_SHOWN, AccountView, compute_account
 from app.views.wallet.holdings import Holding, list_holdings
@@ -69,7 +69,8 @@ class Draft(NamedTuple):
     """Whether the node would keep it nevertheless, until the account has more coins."""
     is_max: bool = False
     """Whether the amount is whatever the fee leaves of the balance."""
-    is_replacement: bool = False
+    replaces: Hash | None = None
+    """The pending transaction whose nonce it takes."""
     deducted: int = 0
     """By how much a replacement's amount is lower, so that the balance covers its higher fee."""
 
@@ -81,6 +82,8 @@ class Payments:
         self.session = session
         self.wallets = wallets
         self._node = None if node is None else NodeId(node)
+        self.confirmed: Hash | None = None
+        """The transaction that the user has confirmed last, until the history has selected it."""
         self._trials: dict[tuple[Hash, Address, Call], tuple[int, Result]] = {}
 
     @property
@@ -223,7 +226,7 @@ class Payments:
         """Return a draft as it would be prepared now. A replacement keeps its nonce and fees."""
         account = draft.account
         action = draft.transaction.action
-        if draft.is_replacement:
+        if draft.replaces is not None:
             return draft._replace(problem=self.find_problem(draft.transaction, account.address))
         fees = self.get_fees(account, action, draft.transaction.gas_limit)
         choice = next((fee for fee in fees if fee.name == draft.choice.name), draft.choice)
@@ -270,7 +273,14 @@ class Payments:
                 f"{name_key('wallet.faucet')}."
             )
         draft = self._draft(account, action, choice, nonce=old.nonce, committed=0)
-        return draft._replace(is_replacement=True, deducted=deducted)
+        return draft._replace(replaces=transaction, deducted=deducted)
+
+    def explain_lateness(self, draft: Draft) -> str:
+        """Return why a replacement has come too late; empty if it hasn't, and for any other draft."""
+        record = None if draft.replaces is None else self.world.transactions.get(draft.replaces)
+        if record is None:
+            return ""
+        return explain_too_late(TransactionViews(self.world, self.session.cursor_us, self.node).get(record))
 
     def list_cancelled(self, transaction: Transaction) -> Sequence[Transfer]:
         """Return the pending payments that a transaction would cancel; none unless it is a cancellation."""
@@ -481,3 +491,12 @@ def _is_cancellation(transaction: Transaction) -> bool:
 def build_action(payments: Sequence[Transfer]) -> Transfer | Batch:
     """Return a transfer for one payment, or an atomic batch for several."""
     return payments[0] if len(payments) == 1 else Batch(tuple(payments))
+
+
+def explain_too_late(view: TransactionView) -> str:
+    """Return that a transaction can no longer be replaced because its nonce is used; empty if that isn't so."""
+    if view.height is not None:
+        return f"It is too late: this payment is already in block {view.height}. Only the recipient can send it back."
+    if view.standing == "replaced":
+        return "It is too late: another transaction from this account has taken this payment's nonce."
+    return ""

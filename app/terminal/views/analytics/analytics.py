@@ -178,11 +178,7 @@ class AnalyticsView(Panels, View):
         self.query_one(InclusionStrip).show(blocks, overdue)
 
     def _show_table(self) -> None:
-        """Update the rows, and keep the selected one selected."""
-        chosen = self._get_item()
         self._table.show_table(build_table(self._readings, self._unfolded))
-        if chosen in self._table.model.items:
-            self._table.choose(self._table.model.items.index(chosen))
         self.show_curve()
         self.fold()
 

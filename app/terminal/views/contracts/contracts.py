@@ -35,7 +35,7 @@ from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.contracts.about import AboutPanel
 from app.terminal.views.contracts.compiler_notes import CompilerNotes
-from app.terminal.views.contracts.desk import ContractDesk
+from app.terminal.views.contracts.desk import ABSENT, ContractDesk
 from app.terminal.views.contracts.form import ContractForm
 from app.terminal.views.contracts.story import StoryPanel
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -186,7 +186,7 @@ class ContractsView(Panels, View):
         def build_row(index: int) -> tuple[Cell, ...]:
             return present.build_deployed_row(rows[index], state, holders, table.get_widths(table.size.width)[0])
 
-        table.show(len(rows), build_row)
+        table.show(len(rows), build_row, lambda index: rows[index].address)
         has_hints = rows and not self.app.is_for_audience
         table.border_title = f"In this run {len(rows)}" + (" · enter to call" if has_hints else "")
         table.border_subtitle = build_key_link("d debug", "d") if has_hints else ""
@@ -205,13 +205,21 @@ class ContractsView(Panels, View):
             self._address = next(
                 (contract.address for contract in new if contract.interactions[0].signed.sender in own), None
             )
-            if self._address is not None:
-                table.choose([contract.address for contract in self._deployed].index(self._address))
-        if self._address is not None and self.get_deployed() is None:
-            self._address = None
-            self._is_fresh = True  # the cursor is before its deployment
+        self._follow_contract(table)
         self._show_chosen(state, holders)
         self.query_one("#contracts-left").display = self._has_lists
+
+    def _follow_contract(self, table: VirtualTable) -> None:
+        """Keep the list's cursor on the selected contract. One that has left the chain stays only in its form."""
+        addresses = [contract.address for contract in self._deployed]
+        if self._address in addresses:
+            table.choose_quietly(addresses.index(self._address))
+        elif self._address is not None and self._panel != "use" and self.aim is None:
+            self._address = addresses[table.cursor] if addresses else None
+            self._is_fresh = not addresses
+        if self.is_new("contract", self._address):
+            for name in TABLES:
+                self.query_one(f"#panel-{name}", VirtualTable).forget_selection()
 
     def show_library(self, gas_limit: int | None = None) -> None:
         """List the contracts in the library, and mark those that don't fit into blocks of this size."""
@@ -223,13 +231,16 @@ class ContractsView(Panels, View):
             mark = Cell(kinds.get(name, ""), "accent") if misfit is None else Cell(misfit.label, "warning")
             rows.append((Cell(name.replace("_", " "), "text" if misfit is None else "muted"), mark))
         table = self.query_one("#contracts-library", VirtualTable)
-        table.show(len(rows), rows.__getitem__)
+        table.show(len(rows), rows.__getitem__, names.__getitem__)
         has_hints = not self.app.is_for_audience
         table.border_title = f"Library {len(rows)}" + (" · enter to deploy" if has_hints else "")
         table.border_subtitle = build_key_links(LIBRARY_KEYS if has_hints else ())
 
     def _show_chosen(self, state: State, holders: Holders) -> None:
         chosen = self.get_deployed()
+        if chosen is None and self._address is not None:
+            self.query_one(ContractDesk).show_absence(self._address)
+            return
         artifact = self.get_artifact()
         title = f"{self._chosen_name.replace('_', ' ')} (not deployed)"
         if chosen is not None:
@@ -334,12 +345,21 @@ class ContractsView(Panels, View):
         """Show a contract of the run or the library. Opening it goes to its form."""
         if message.table.id == "contracts-library":
             self.choose(self.library.get_names()[message.row])
-        elif message.row < len(self._deployed):
+        elif message.row < len(self._deployed) and not message.table.has_lost_item:
             self.choose(address=self._deployed[message.row].address)
         if isinstance(message, VirtualTable.RowOpened):
             self._open_form()
 
+    def _report_absence(self) -> bool:
+        """Say so if the selected contract has left the chain, and return whether it has."""
+        is_absent = self._address is not None and self.get_deployed() is None
+        if is_absent:
+            self.app.show_notice(ABSENT, is_answer=True)
+        return is_absent
+
     def _open_form(self) -> None:
+        if self._report_absence():
+            return
         self.show_panel("use")
         desk = self.query_one("#panel-use", ContractDesk)
         desk.enter()
@@ -429,18 +449,30 @@ class ContractsView(Panels, View):
         """Open the debugger on the selected call, or the latest."""
         from app.terminal.views.contracts.debugger import DebuggerScreen
 
+        if self._report_absence():
+            return
         chosen = self.get_deployed()
         if chosen is None or not chosen.interactions:
             self.app.show_notice(
                 f"Select a deployed contract that has been called, then press {name_key('contracts.debug')}."
             )
             return
-        row = self.query_one("#panel-calls", VirtualTable).cursor if self._panel == "calls" else 0
-        interaction = chosen.interactions[max(0, len(chosen.interactions) - 1 - row)]
+        selected = self._find_selected_call()
+        calls = (call for call in reversed(chosen.interactions) if selected in (None, call.signed.id))
+        if (interaction := next(calls, None)) is None:
+            self.app.show_notice("This call is no longer on the chain, so it can't be debugged.", is_answer=True)
+            return
         if not runs_code(interaction.signed.transaction):
             self.app.show_notice("No code ran in that transaction.")
             return
         self.app.push_screen(DebuggerScreen(interaction.block, interaction.position, self.library))
+
+    def _find_selected_call(self) -> object:
+        """Return the hash of the selected call, or of the one that the selected event comes from."""
+        item = self.get_focused_entity()
+        if item is not None and item.kind == "transaction":
+            return item.key
+        return self.query_one("#panel-calls", VirtualTable).selected_key if self._panel == "calls" else None
 
     def action_search(self) -> None:
         """Search the library by name and description."""
@@ -467,6 +499,8 @@ class ContractsView(Panels, View):
 
     def action_edit(self) -> None:
         """Edit a copy of the source. What has been compiled here before is replaced."""
+        if self._report_absence():
+            return
         artifact = self.get_artifact()
         if artifact is None or not artifact.source:
             self.action_new()

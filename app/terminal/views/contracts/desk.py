@@ -83,6 +83,7 @@ NO_ACCOUNT = (
     "A call needs an account that can sign it and pay for it. Add an account under “from”, or leave the form and "
     f"press {name_keys('go.wallet', 'wallet.faucet')}."
 )
+ABSENT = "This contract isn't on the chain at this moment."
 ONLY_TRY = "Not sent: only “Try” can run a call at a later time. Clear “when” to send the call now."
 MAX_EVENTS: int = 8
 """Maximum number of events to list for a dry run."""
@@ -94,6 +95,8 @@ class ContractDesk(ContractForm):
 
     app: WalletProgram
     _tried: OfRun[Debugger | None] = None
+    _is_absent: OfRun[bool] = False
+    """Whether the contract has left the chain, by a reorganisation or because the user has gone back in time."""
 
     def __init__(self, library: ContractLibrary, **options: Any) -> None:
         super().__init__(**options)
@@ -114,6 +117,7 @@ class ContractDesk(ContractForm):
 
     def show_contract(self, chosen: Deployed | None, artifact: Artifact | None, links: Mapping[str, Address]) -> None:
         """Show the functions of a deployed contract, or the constructor of a library contract."""
+        self._is_absent = False
         self._artifact = artifact
         self._links = links
         self._contract = chosen.address if chosen is not None else None
@@ -134,6 +138,13 @@ class ContractDesk(ContractForm):
             self.misfit = find_misfit(artifact.bytecode, artifact.runtime, self.app.ledger.gas_limit)
         self._show_account()
 
+    def show_absence(self, contract: Address) -> None:
+        """Keep the form of a contract that has left the chain as it is, since the contract may return."""
+        self._is_absent = True
+        if contract != self._contract:
+            self.show(())
+        self.show_hindrance()
+
     def _show_account(self) -> None:
         account = self.app.wallets.account
         self.show_sender("no account" if account is None else account.label)
@@ -151,6 +162,8 @@ class ContractDesk(ContractForm):
 
     def find_hindrance(self) -> str:
         """Return why no transaction can be sent from this form, whatever is typed. Asking is always possible."""
+        if self._is_absent:
+            return f"{ABSENT} Your input is kept in case it returns."
         if self.misfit is not None:
             return self.misfit.reason
         if missing := self._explain_missing_library():
@@ -299,6 +312,8 @@ class ContractDesk(ContractForm):
             self.app.push_screen(DebuggerScreen(None, 0, self._library, self._tried, self._tried_when))
         elif way == "from":
             self._choose_sender()
+        elif self._is_absent:
+            self.answer(f"Not called. {ABSENT}", "bad")
         elif request is not None:
             {"ask": self._ask, "try": self._try_out, "send": self._send}[way](request)
 

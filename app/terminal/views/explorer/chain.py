@@ -100,11 +100,16 @@ class ChainView(Panels, View):
         elif self.pace.is_due(session):
             self._overview.show(world, at_us)
         head = get_canonical(world, at_us)
-        chosen = get_block(world, self._strip.chosen or "", at_us) or head
+        chosen = self._find_aimed_block() or get_block(world, self._strip.chosen or "", at_us) or head
         final = get_finalized(world, at_us)
         status = KnownChain(world, at_us).get_status(chosen)
         if self.is_new("block", (chosen.index, world.tree.count_published(at_us), head.index, final.index, status)):
             self._show_block(session, chosen)
+
+    def _find_aimed_block(self) -> BlockRecord | None:
+        """Return the block on which a menu was opened. It stays on show, even if it was only the followed tip."""
+        subject = None if self.aim is None else self.aim.subject
+        return subject and get_block(self.app.world, subject.key, self.app.run_shown.cursor_us)
 
     def _turn_for_audience(self, session: Session) -> None:
         """Give an audience the overview in place of a header's fields, unless a block or a panel has been chosen."""
@@ -140,7 +145,7 @@ class ChainView(Panels, View):
         self._fields.show(build_block_fields(world, holders, record, at_us))
         if record is not self._chosen:
             self._chosen = record
-            self._transactions.cursor = 0
+            self._transactions.forget_selection()
             self._transactions.show_table(build_transactions_table(world, holders, record))
             ids = [signed.id for signed in record.block.transactions]
             self._merkle.show(tuple(tuple(digest.hex()[:4] for digest in level) for level in compute_levels(ids)), 0)
@@ -163,16 +168,21 @@ class ChainView(Panels, View):
             self.open_tab(0)
 
     def action_tamper(self) -> None:
-        """Open the tampering page for the user's choice, or else for a block with links after it that can break."""
+        """Open the tampering page for what was chosen or a menu names, or else for a block with links to break."""
         from app.terminal.views.explorer.tampering import TamperPage
         from app.views.explorer.tampering import suggest_block
 
+        named = None if self.aim is None else self.aim.item
         block = self._chosen
+        if named is not None and named.kind == "block":
+            block = get_block(self.app.world, named.key, self.app.run_shown.cursor_us)
         if block is None or block.parent is None:
             self.app.show_notice(f"Select a block after genesis, then press {name_key('chain.tamper')}.")
             return
-        is_picked = block.hash.hex() in (self._strip.chosen, self._picked)
-        self.app.push_screen(TamperPage((block if is_picked else suggest_block(block)).hash, block.origin))
+        payment = named.key if named is not None and named.kind == "transaction" else None
+        is_named = named is not None and named.kind in ("block", "transaction")
+        is_picked = is_named or block.hash.hex() in (self._strip.chosen, self._picked)
+        self.app.push_screen(TamperPage((block if is_picked else suggest_block(block)).hash, block.origin, payment))
 
     # Selection -------------------------------------------------------------------------------------------------------
 
@@ -210,8 +220,13 @@ class ChainView(Panels, View):
     @on(VirtualTable.RowChosen)
     def on_row_chosen(self, message: VirtualTable.RowChosen) -> None:
         """Highlight the Merkle path of the selected transaction, and stay on its block."""
-        self._strip.chosen = self._chosen.hash.hex() if self._chosen is not None else None
+        self.hold_block()
         self._merkle.show(self._merkle.levels, message.row)
+
+    @on(FieldList.FieldChosen)
+    def hold_block(self) -> None:
+        """Stay on the block in which the user has chosen something."""
+        self._strip.chosen = self._chosen.hash.hex() if self._chosen is not None else None
 
     @on(MerkleTree.LeafChosen)
     def on_leaf_chosen(self, message: MerkleTree.LeafChosen) -> None:

@@ -23,6 +23,8 @@ from app.terminal.views.explorer.safety import SafetyChart
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.lines import LinesWidget
+from app.terminal.widgets.selection import Selection
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.explorer.model import NotThere, Page
 from app.views.explorer.pages import build_page
@@ -32,13 +34,13 @@ from chain.units import Hash
 
 
 class _Visit(NamedTuple):
-    """A page in the history, with its focus and cursor positions."""
+    """A page in the history, with its focus and selections."""
 
     entity: Entity
     focused: Widget | None
     active: int
-    field: int
-    rows: tuple[int, ...]
+    selections: tuple[Selection | None, ...]
+    """Of each list."""
 
 
 class EntityPage(PageScreen):
@@ -104,24 +106,22 @@ class EntityPage(PageScreen):
         self._begin(entity)
 
     def go_to(self, entity: Entity) -> None:
-        """Open another entity. Escape returns to this one, with its cursor positions."""
-        rows = tuple(table.cursor for table in self.query(VirtualTable))
-        visit = _Visit(self._entity, self.focused, self.active, self.query_one(FieldList).cursor, rows)
-        self._trail.append(visit)
+        """Open another entity. Escape returns to this one, with its selections."""
+        selections = tuple(lines.selection for lines in self.query(LinesWidget))
+        self._trail.append(_Visit(self._entity, self.focused, self.active, selections))
         self._begin(entity)
 
     def _begin(self, entity: Entity) -> None:
         self._entity = entity
+        self.app.release_aim()  # it was about the former entity
         self.pace.reset()
         if not self.is_ready:
             return
         is_list = entity.kind == "list"
         self.active = int(is_list)  # lists open on their table
-        self.query_one(FieldList).cursor = 0
         self.query_one(SafetyChart).percent = 0
-        for table in self.query(VirtualTable):
-            table.cursor = 0
-            table.scroll_to(y=0, animate=False)
+        for lines in self.query(LinesWidget):
+            lines.forget_selection()
         self.show_body(self.app.run_shown)
         (self.query(VirtualTable).first() if is_list else self.query_one(FieldList)).focus()
 
@@ -134,10 +134,8 @@ class EntityPage(PageScreen):
         self._begin(visit.entity)
         self.active = visit.active
         self.fold()
-        fields = self.query_one(FieldList)
-        fields.cursor = min(visit.field, max(0, len(fields.fields) - 1))
-        for table, row in zip(self.query(VirtualTable), visit.rows, strict=True):
-            table.choose(row)
+        for lines, selection in zip(self.query(LinesWidget), visit.selections, strict=True):
+            lines.restore(selection)
         if visit.focused is not None:
             visit.focused.focus()
 

@@ -12,8 +12,9 @@ from textual.reactive import reactive
 
 from app.figures.tree import Levels, build_path_figure, identify_leaf, read_leaf
 from app.terminal.figures.layout import paint_figure
-from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.lines import LinesWidget
 
 LEAF_CELLS: Final = 8
 """A mark and four digits, with room for the cursor and a gap."""
@@ -42,7 +43,7 @@ class MerkleTree(LinesWidget, CanvasWidget, can_focus=True):
     def show(self, levels: Levels, chosen: int | None = None) -> None:
         """Show another tree, or the path of another leaf."""
         self.levels = levels
-        self.cursor = max(0, min(self.cursor if chosen is None else chosen, self.count - 1))
+        self.forget_selection(max(0, min(self.cursor if chosen is None else chosen, self.count - 1)))
 
     def draw(self, canvas: Canvas) -> None:
         """Draw the leaves around the selected one, and the tree above them."""
@@ -66,3 +67,6 @@ class MerkleTree(LinesWidget, CanvasWidget, can_focus=True):
 
     def choose(self, entity: int) -> bool:
         return super().choose(entity) and self.post_message(self.LeafChosen(self.cursor))
+
+    def action_open(self) -> None:
+        """A second click opens nothing."""

@@ -6,8 +6,9 @@ from typing import Final, NamedTuple
 from app.base.formatting import count_zeros
 from app.base.glyphs import BLOCK
 from app.base.text import clean, cut, fit
-from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget, get_first_line
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.lines import LinesWidget, get_first_line
 from app.terminal.widgets.run_memory import OfRun
 from app.views.explorer.mining import MinerRow, Race
 
@@ -53,7 +54,6 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
         bind("question_mark", "screen.why", "miners.why", "Show the full hash and what was hashed", show=True),
     ]
     race: OfRun[Race | None] = None
-    _top = 0
 
     @property
     def count(self) -> int:
@@ -61,10 +61,18 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
 
     def show(self, race: Race) -> None:
         if race.own_miner is not None and (self.race is None or self.race.own_miner != race.own_miner):
-            self.cursor = 0  # so that “Mine now” means the user's miner
+            self.forget_selection()  # so that “Mine now” means the user's miner
         self.race = race
-        self.cursor = max(0, min(self.cursor, self.count - 1))
+        self.follow_selection()
         self.redraw()
+
+    def get_key(self, index: int) -> object:
+        assert self.race is not None
+        return self.race.miners[index]
+
+    @property
+    def reach(self) -> int:
+        return self.count  # the miners are ranked anew for each update
 
     def build_selected(self) -> MinerRow | None:
         """Return the row under the cursor."""
@@ -76,14 +84,14 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
             return
         winners = max(1, canvas.height // ROWS_PER_WINNER)
         rows = max(1, min(self.count, canvas.height - HEAD_ROWS - 1 - winners))
-        self._top = get_first_line(self._top, self.cursor, self.count, rows)
+        self.first_line = get_first_line(self.first_line, self.cursor, self.count, rows)
         _draw_cells(canvas, 0, TITLES, "muted")
         _draw_cells(canvas, 1, Cells("target", nonce="at most", digits=f"{race.next.target:064x}"), "strong", "zeros")
         if not self.count:
             canvas.put(1, HEAD_ROWS, "No node has any hash rate", "muted")
-        shown = race.miners[self._top : self._top + rows]
+        shown = race.miners[self.first_line : self.first_line + rows]
         for y, node in enumerate(shown, HEAD_ROWS):
-            index = self._top + y - HEAD_ROWS
+            index = self.first_line + y - HEAD_ROWS
             _draw_miner(canvas, y, race.build_row(node), race.largest_share)
             canvas.paint(0, y, canvas.width, None, index)
             if index == self.cursor:
@@ -93,13 +101,10 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
         canvas.put(0, y, "─" * canvas.width, "border")
         canvas.put(1, y, " Latest winners " if found else " Nobody has won yet ", "muted")
         if len(shown) < self.count:
-            scrolled = f" ↑↓ miners {self._top + 1}–{self._top + len(shown)} of {self.count} "
+            scrolled = f" ↑↓ miners {self.first_line + 1}–{self.first_line + len(shown)} of {self.count} "
             canvas.put(canvas.width - len(scrolled) - 1, y, scrolled, "muted")
         for below, winner in enumerate(found, y + 1):
             _draw_cells(canvas, below, _build_cells(winner), "yours" if winner.is_own else "good", "zeros")
-
-    def action_open(self) -> None:
-        self.post_message(self.Opened())
 
 
 def _build_cells(row: MinerRow) -> Cells:

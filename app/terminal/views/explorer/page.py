@@ -125,14 +125,14 @@ class PageScreen(Panels, RunScreen):
 
     def open_chosen(self) -> None:
         """Open the selected entity, or explain it if it is the page's own."""
-        if self.get_chosen()[0] == self._entity:
+        if self.get_aimed()[0] == self._entity:
             self.action_why()
         else:
             super().open_chosen()
 
     def get_why(self) -> Explanation | None:
         """Return an explanation of the selected line, or else of the page's entity."""
-        entity, why = self.get_chosen()
+        entity, why = self.get_aimed()
         if why is None and self._page is not None and entity in (None, self._entity):
             return self._page.explain()
         return why

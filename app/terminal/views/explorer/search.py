@@ -88,7 +88,7 @@ class SearchScreen(Modal[None]):
         )
         self.query_one("#search-message", Static).update(clean(found.message, 300))
         table = self.query_one(VirtualTable)
-        table.cursor = 0
+        table.forget_selection()
         table.show(len(found.results), lambda index: present.build_row(found.results[index]))
         table.scroll_to(y=0, animate=False)
 

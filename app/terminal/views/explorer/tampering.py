@@ -114,10 +114,11 @@ class TamperPage(Panels, RunScreen):
             (self._fields if self._copy is None else self._chain).focus()
 
     def show_body(self, session: Session) -> None:
-        """Take the node's new blocks, unless that would discard an edit."""
+        """Take the node's new blocks, unless that would discard an edit, or the copy that a dialog or a menu names."""
         world = session.simulation.world
         is_edited = self._copy is not None and self._copy.is_changed
-        if is_edited or not self.pace.is_due(session):
+        is_named = self._copy is not None and (not self.is_active or self.aim is not None)
+        if is_edited or is_named or not self.pace.is_due(session):
             return
         self._node %= world.node_count
         if get_node_head(world, self._node, session.cursor_us) is not self._head:

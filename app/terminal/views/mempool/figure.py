@@ -23,7 +23,6 @@ class BidQueue(FigureRows):
 
     bids: OfRun[Bids | None] = None
     _holders: OfRun[Holders]
-    _chosen: OfRun[Hash | None] = None
     _middle = 0
     """The position around which rows are shown. It stays while the cursor moves among them."""
 
@@ -34,23 +33,29 @@ class BidQueue(FigureRows):
     @property
     def selected(self) -> Hash | None:
         """The transaction under the cursor."""
-        return self.bids.ranked[self.cursor].id if self.bids is not None and self.count else None
+        return self.get_key(self.cursor) if self.count else None
 
     def show(self, bids: Bids, holders: Holders) -> None:
         self.bids = bids
         self._holders = holders
-        edge = max(0, bids.taken - 1) if bids.taken < self.count else 0
-        chosen = (position for position, signed in enumerate(bids.ranked) if signed.id == self._chosen)
-        cursor = next(chosen, None)
-        if cursor is None:
-            cursor = self._middle = max(bids.mine, default=edge)
-        self.set_reactive(FigureRows.cursor, cursor)
+        self.follow_selection()
+        if self.selection is None:
+            edge = max(0, bids.taken - 1) if bids.taken < self.count else 0
+            self._middle = max(bids.mine, default=edge)
+            self.set_reactive(FigureRows.cursor, self._middle)
         self.redraw()
 
-    def choose(self, entity: int) -> bool:
-        has_moved = super().choose(entity)
-        self._chosen = self.selected
-        return has_moved
+    def get_key(self, index: int) -> Hash:
+        assert self.bids is not None
+        return self.bids.ranked[index].id
+
+    @property
+    def reach(self) -> int:
+        return self.count  # the bids are ranked anew for each update
+
+    def keep_view(self, former_cursor: int) -> None:
+        """Move the rows in view with the chosen bid."""
+        self._middle = max(0, min(self._middle + self.cursor - former_cursor, self.count - 1))
 
     def draw(self, canvas: Canvas) -> None:
         if self.bids is None:

@@ -118,8 +118,8 @@ class MempoolView(Panels, View):
         if are_lists_due:
             waiting = build_waiting_table(world, get_holders(self.app, world), mempool, project_blocks(mempool))
             self._get_table("list").show_table(waiting)
-            self._get_table("nodes").cursor = self._node
             self._get_table("nodes").show_table(build_nodes_table(world, self._node, at_us))
+            self._get_table("nodes").choose_quietly(self._node)
         self.fold()
         if is_due:
             self.query_one(LiveStrip).show_run(session, self._node)
@@ -190,7 +190,7 @@ class MempoolView(Panels, View):
 
     def get_focused_entity(self) -> Entity | None:
         """Return the selected entity, without the cost of explaining a bid."""
-        if self.queue.has_focus and self.queue.selected is not None:
+        if self.aim is None and self.queue.has_focus and self.queue.selected is not None:
             return Entity("transaction", self.queue.selected)
         return super().get_focused_entity()
 

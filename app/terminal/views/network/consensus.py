@@ -100,8 +100,6 @@ class ConsensusPage(Panels, RunScreen):
     _events = getters.query_one("#consensus-events", VirtualTable)
     _node: OfRun[int | None] = None
     """Whose view is shown."""
-    _chosen: OfRun[int | None] = None
-    """The member that the buttons apply to."""
     _board: OfRun[Board | None] = None
     _changes: OfRun[tuple[NodeChange, ...]] = ()
     _shown_events: OfRun[Sequence[MemberEvent]] = ()
@@ -143,12 +141,12 @@ class ConsensusPage(Panels, RunScreen):
             self._tally.show([build_tally(board)])
             self._fields.show(tuple(board.fields))
             self._grid.show(board.grid)
-            self._members.show(len(board.members), board.get_member_cells)
+            self._members.show(len(board.members), board.get_member_cells, board.member_nodes.__getitem__)
             self._fit_members()
             self.query_one("#consensus-diagram").display = can_trace(world)
             self._choose(self.get_node())
             self._shown_events = get_log(world).get_until(at_us)[::-1]
-            self._events.show(len(self._shown_events), self._get_event_row)
+            self._events.show(len(self._shown_events), self._get_event_row, self._shown_events.__getitem__)
         self.fold()
 
     def _fit_members(self) -> None:
@@ -204,16 +202,15 @@ class ConsensusPage(Panels, RunScreen):
 
     def get_node(self) -> int:
         """Return the selected member's node, which the buttons apply to."""
-        nodes = self._board.member_nodes if self._board is not None else ()
-        if self._chosen is not None and self._chosen in nodes:
-            return self._chosen
-        return nodes[0] if nodes else self._node or 0
+        node = self._members.selected_key
+        return node if isinstance(node, int) else self._node or 0
 
-    def _choose(self, node: int) -> None:
-        """Select a member in the tally and in the list, whose order may have changed."""
-        self._chosen = node
-        if self._board is not None and node in self._board.member_nodes:
-            self._members.cursor = self._board.member_nodes.index(node)
+    def _choose(self, node: int | None) -> None:
+        """Select a member in the tally and in the list. Instead of a node that is none, select the first."""
+        if self._board is not None and not self._members.has_lost_item:
+            nodes = self._board.member_nodes
+            self._members.choose_quietly(nodes.index(node) if node in nodes else 0)
+        node = self.get_node()
         if str(node) in self._tally.list_stops() and self._tally.cursor != str(node):
             self._tally.move_to(str(node))
             self._tally.redraw()
@@ -227,8 +224,8 @@ class ConsensusPage(Panels, RunScreen):
     def show_location(self, location: Location) -> None:
         """Select a caption's member and view."""
         self._node = location.viewer if location.viewer in range(self.app.world.node_count) else None
-        self._chosen = read_key(location, "node")
         self.renew()
+        self._choose(read_key(location, "node"))
         super().show_location(location)
 
     def get_chosen(self) -> tuple[Entity | None, Explanation | None]:
@@ -275,32 +272,40 @@ class ConsensusPage(Panels, RunScreen):
 
     def action_change(self) -> None:
         """Ask what to change about the selected member."""
-        choices = [Choice(str(index), change.title, change.help) for index, change in enumerate(self._changes)]
-        title = f"Change {name_node(self.app.world, self.get_node())}"
-        self.app.push_screen(ChoiceDialog(title, choices), lambda key: self.action_begin(int(key)) if key else None)
+        node = self.get_node()
+        changes = self._changes
+        choices = [Choice(str(index), change.title, change.help) for index, change in enumerate(changes)]
+        dialog = ChoiceDialog(f"Change {name_node(self.app.world, node)}", choices)
+        self.app.push_screen(dialog, lambda key: self._begin(node, changes[int(key)]) if key else None)
 
     def action_begin(self, index: int) -> None:
+        """Make the change of a button."""
+        self._begin(self.get_node(), self._changes[index])
+
+    def _begin(self, node: int, change: NodeChange) -> None:
         """Make a change, after asking for its input if it needs any."""
-        change = self._changes[index]
-        title = f"{change.title}: {name_node(self.app.world, self.get_node())}"
+        title = f"{change.title}: {name_node(self.app.world, node)}"
         if change.choices:
             summaries = {name: behaviour.summary for name, behaviour in BEHAVIOURS.items()}
             ways = ChoiceDialog(title, [Choice(choice, choice, summaries.get(choice, "")) for choice in change.choices])
-            self.app.push_screen(ways, lambda way: self._try(change, way) if way else None)
+            self.app.push_screen(ways, lambda way: self._try(node, change, way) if way else None)
         elif change.prompt:
             lead = f"{change.help} Type {change.prompt}."
-            self.app.push_screen(NameDialog(title, lead, change.value, lambda value: self._make(change, value)))
+            self.app.push_screen(NameDialog(title, lead, change.value, lambda value: self._make(node, change, value)))
         else:
-            self._try(change, "")
+            self._try(node, change, "")
 
-    def _try(self, change: NodeChange, value: str) -> None:
+    def _try(self, node: int, change: NodeChange, value: str) -> None:
         try:
-            self._make(change, value)
+            self._make(node, change, value)
         except ChainroomError as error:
             self.app.show_notice(describe_error(error), "warning")
 
-    def _make(self, change: NodeChange, value: str) -> None:
+    def _make(self, node: int, change: NodeChange, value: str) -> None:
         """Submit a change's commands or ask the user to sign. Raises ChainroomError."""
+        world = self.app.world
+        if all(change.title != possible.title for possible in list_changes(world, node, self.app.run_shown.cursor_us)):
+            raise Refused(f"Nothing was done, because “{change.title}” no longer applies to {name_node(world, node)}.")
         if change.build_action is not None:
             self._sign(change, change.build_action, value)
             return

@@ -102,7 +102,9 @@ class DiagramPage(RunScreen):
         self.app.switch_screen(find_page("views.network.consensus:ConsensusPage")())
 
     def get_focused_entity(self) -> Entity | None:
-        """Return the node on which the selected step runs."""
+        """Return the node on which the selected step runs, or ran when a menu was opened."""
+        if (aim := self.app.get_aim(self)) is not None:
+            return aim.item
         stepper = self._stepper
         if stepper is None or stepper.trace is None or stepper.step is None:
             return None

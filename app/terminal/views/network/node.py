@@ -1,18 +1,22 @@
 """The node page: a node's view of the chain, mempool, peers and events, with buttons to control it."""
 
-from typing import Final
+from typing import Final, NamedTuple
 
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
 
 from app.base.entities import Entity
+from app.base.formatting import name_node
 from app.run.session import Session
 from app.terminal.shell.bindings import CommandButtons, get_bindings
 from app.terminal.shell.live_strip import LiveStrip
 from app.terminal.shell.panels import Choosing
+from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.widgets.buttons import KeyButton
+from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.node_panel import NodePanel
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.network.node import (
     build_events,
@@ -30,18 +34,41 @@ LAG_US: Final = 2 * SECOND
 """Delay that the Lag button adds to all messages to and from the node."""
 
 
-def list_switches(session: Session, node: int) -> dict[str, tuple[str, c.Command]]:
-    """Return what each of the commands that go both ways would do to a node now, with a title."""
+class Switch(NamedTuple):
+    """One direction of a command that goes both ways."""
+
+    title: str
+    command: c.Command
+    result: str
+    """What the node is afterwards."""
+
+
+def list_switches(session: Session, node: int) -> dict[str, Switch]:
+    """Return what each of the commands that go both ways would do to a node now."""
     simulation = session.simulation
     at_us = session.cursor_us
     is_online = simulation.world.network.links.is_online(node, at_us)
     is_cut = any(peer.state == "cut" for peer in build_peers(simulation, node, at_us))
     is_lagged = get_lag_us(simulation, node, at_us) > 0
+    stop = Switch("Stop", c.StopNode(node), "switched off")
+    start = Switch("Start", c.StartNode(node), "running")
+    cut = Switch("Cut", c.CutNode(node), "cut off from some or all of its peers")
+    reconnect = Switch("Reconnect", c.ReconnectNode(node), "connected")
+    lag = Switch("Lag", c.SetLag(node, LAG_US), "lagging")
+    end_lag = Switch("Lag off", c.SetLag(node, 0), "without lag")
     return {
-        "stop": ("Stop", c.StopNode(node)) if is_online else ("Start", c.StartNode(node)),
-        "cut": ("Reconnect", c.ReconnectNode(node)) if is_cut else ("Cut", c.CutNode(node)),
-        "lag": ("Lag off", c.SetLag(node, 0)) if is_lagged else ("Lag", c.SetLag(node, LAG_US)),
+        "stop": stop if is_online else start,
+        "cut": reconnect if is_cut else cut,
+        "lag": end_lag if is_lagged else lag,
     }
+
+
+def flip_switch(app: Program, node: int, name: str, offered: Switch) -> None:
+    """Do what a button or a menu has offered, unless that has happened meanwhile."""
+    if list_switches(app.run_shown, node)[name] == offered:
+        app.submit(offered.command)
+    else:
+        app.show_notice(f"{name_node(app.world, node)} is already {offered.result}.", is_answer=True)
 
 
 class NodePage(Choosing, RunScreen):
@@ -56,6 +83,9 @@ class NodePage(Choosing, RunScreen):
     NodePage #node-cut { min-width: 15; }
     NodePage.-wide NodePanel.panel { width: 52; }
     """
+
+    _switches: OfRun[dict[str, Switch] | None] = None
+    """As the buttons show them."""
 
     def __init__(self, node: int) -> None:
         super().__init__()
@@ -78,11 +108,14 @@ class NodePage(Choosing, RunScreen):
         self.node = node
         self.pace.reset()
         if self.is_ready:
-            for table in self.query(VirtualTable):
-                table.cursor = 0
-                table.scroll_to(y=0, animate=False)
+            self._forget_selections()
             self.query_one(NodePanel).focus()
             self.show_body(self.app.run_shown)
+
+    def _forget_selections(self) -> None:
+        self.app.release_aim()
+        for lines in self.query(LinesWidget):
+            lines.forget_selection()
 
     # Display ---------------------------------------------------------------------------------------------------------
 
@@ -107,8 +140,9 @@ class NodePage(Choosing, RunScreen):
 
     def _show_buttons(self, session: Session) -> None:
         self.query_one("#do-mine").display = self.app.offers("do.mine")
-        for name, (title, _) in list_switches(session, self.node).items():
-            self.query_one(f"#node-{name}", KeyButton).relabel(title)
+        self._switches = list_switches(session, self.node)
+        for name, switch in self._switches.items():
+            self.query_one(f"#node-{name}", KeyButton).relabel(switch.title)
 
     def get_subject(self) -> Entity | None:
         """Return the node."""
@@ -117,10 +151,10 @@ class NodePage(Choosing, RunScreen):
     # Actions ---------------------------------------------------------------------------------------------------------
 
     def action_do(self, name: str) -> None:
-        """Flip one of the node's switches."""
-        _, command = list_switches(self.app.run_shown, self.node)[name]
-        if self.app.submit(command):
-            self.renew()
+        """Do what the button of one of the node's switches says."""
+        switches = self._switches or list_switches(self.app.run_shown, self.node)
+        flip_switch(self.app, self.node, name, switches[name])
+        self.renew()
 
     def action_mine(self) -> None:
         """Let this node propose a block, whichever peer is selected."""
@@ -130,4 +164,5 @@ class NodePage(Choosing, RunScreen):
     def action_turn(self, step: int) -> None:
         """Switch to the next or previous node."""
         self.node = (self.node + step) % self.app.world.node_count
+        self._forget_selections()
         self.app.show()

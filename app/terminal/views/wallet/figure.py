@@ -10,8 +10,9 @@ from app.figures.wallet import Asset, Entry, WalletFigure
 from app.terminal.figures.rows import FigureRows
 from app.terminal.figures.sheet import Sheet
 from app.terminal.figures.wallet import paint_assets, paint_row
-from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import find_offer
+from app.terminal.widgets.lines import get_first_line
 from app.terminal.widgets.run_memory import OfRun
 
 STILL: Final = WalletFigure(sentence="", title="", assets=())
@@ -41,16 +42,15 @@ class PaymentRows(FigureRows):
 
     count: OfRun[int] = 0
     _build_entry: OfRun[Callable[[int], Entry]]
-    _first: OfRun[int] = 0
 
-    def show(self, count: int, build_entry: Callable[[int], Entry], cursor: int) -> None:
+    def show(self, count: int, build_entry: Callable[[int], Entry]) -> None:
         self.count = count
         self._build_entry = build_entry
-        self.set_reactive(FigureRows.cursor, max(0, min(cursor, count - 1)))
+        self.follow_selection()
         self.redraw()
 
     def draw(self, canvas: Canvas) -> None:
-        self._first = first = get_first_line(self._first, self.cursor, self.count, canvas.height)
+        self.first_line = first = get_first_line(self.first_line, self.cursor, self.count, canvas.height)
         end = min(self.count, first + canvas.height)
         self.drawn = dict(enumerate(range(first, end)))
         sheet = Sheet(canvas, STILL)

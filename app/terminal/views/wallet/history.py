@@ -7,6 +7,7 @@ from typing import Final
 from textual.content import Content
 
 from app.base.commands import name_key
+from app.base.formatting import format_clock_seconds
 from app.base.text import clean
 from app.figures.wallet import Entry
 from app.run.contracts.names import NamingHolders
@@ -29,6 +30,7 @@ from app.views.wallet.payment_history import (
     build_income_entry,
     compute_row_key,
     filter_payments,
+    name_payment,
 )
 
 ARROW_CELLS: Final = len("→ ")
@@ -49,9 +51,14 @@ class PaymentHistory(PaymentRows):
     app: WalletProgram
     shown: OfRun[tuple[Payment | Income, ...]] = ()
     """The listed rows, newest first, filtered by ``words``."""
+    _listed: OfRun[Sequence[Payment | Income]] = ()
+    """The rows before the search."""
     words: OfRun[str] = ""
     """The search text."""
     _built_from: OfRun[object] = None
+
+    def get_key(self, index: int) -> object:
+        return self.shown[index].key
 
     def get_payment(self) -> Payment | None:
         """Return the selected row if it is a payment."""
@@ -59,7 +66,9 @@ class PaymentHistory(PaymentRows):
         return row if isinstance(row, Payment) else None
 
     def get_selected(self) -> Payment | Income | None:
-        """Return the selected row."""
+        """Return the selected row. One that a menu names may no longer match the search."""
+        if self.has_lost_item:
+            return next((row for row in self._listed if row.key == self.selected_key), None)
         return self.shown[self.cursor] if self.cursor < len(self.shown) else None
 
     def show_payments(
@@ -78,11 +87,7 @@ class PaymentHistory(PaymentRows):
         title = f"History · {len(shown)} of {len(payments)} with '{clean(self.words, 30)}'"
         self.border_title = Content(title if self.words else "History")
         self.empty = NONE_FOUND if self.words and payments else empty
-        cursor = self.cursor
-        if 0 < cursor < len(self.shown):  # keep the selected payment when new ones appear above
-            chosen = self.shown[cursor]
-            rows = (at for at, payment in enumerate(shown) if payment.key == chosen.key)
-            cursor = next(rows, cursor)
+        self._listed = payments
         self.shown = shown
         is_cramped = width < CRAMPED_CELLS
         parts = abbreviate_strangers(shown, holders) if width < TIGHT_CELLS else {}
@@ -104,7 +109,17 @@ class PaymentHistory(PaymentRows):
                 name_cells=party_cells - ARROW_CELLS,
             )
 
-        self.show(len(shown), build_row, cursor)
+        self.show(len(shown), build_row)
+
+    def choose_confirmed(self) -> None:
+        """Choose the payment that the user has confirmed last, as soon as it is listed."""
+        payments = self.app.payments
+        if payments.confirmed is None:
+            return
+        ids = [row.id if isinstance(row, Payment) else None for row in self.shown]
+        if payments.confirmed in ids:
+            self.choose(ids.index(payments.confirmed))
+            payments.confirmed = None
 
     def ask_label(self) -> None:
         """Ask for a private note on the selected payment."""
@@ -118,7 +133,9 @@ class PaymentHistory(PaymentRows):
             labels.set_transaction_label(payment.id, values["label"])
 
         privacy = SEEN_BY_AUDIENCE if self.app.is_presenting else "Only you can see this note."
-        lead = f"{privacy} It is exported with your other labels. To remove it, clear the field."
+        named = clean(name_payment(payment, get_holders(self.app, self.app.payments.world)), 80)
+        subject = f"{named}, sent at {format_clock_seconds(payment.time_us)}"
+        lead = f"{subject}\n\n{privacy} It is exported with your other labels. To remove it, clear the field."
         field = Field("label", "label", labels.get_transaction_label(payment.id), "what this was for")
         self.app.push_screen(
             Dialog(Form(title="Label the payment", lead=lead, fields=[field], button="Save", act=keep))
@@ -129,7 +146,7 @@ class PaymentHistory(PaymentRows):
 
         def search(values: Values) -> None:
             self.words = values["words"]
-            self.cursor = 0
+            self.forget_selection()
 
         lead = (
             "Find payments that match every word you enter. You can search by state (pending, final, refused), "

@@ -291,7 +291,10 @@ class WalletView(Panels, View):
         listed = view.list_history()
         empty = ELSEWHERE if any(view.payments or view.balance.confirmed for view in views) else NO_PAYMENTS
         empty = "No payments yet." if is_for_audience else empty
+        if self.is_new("history of", account.address):
+            self.history.forget_selection()
         self.history.show_payments(listed, holders, empty, width - SPREAD_SIDE_CELLS if self.is_spread else width)
+        self.history.choose_confirmed()
         self._show_replacing()
         self.fold()
 
@@ -315,12 +318,12 @@ class WalletView(Panels, View):
             for account, view in zip(accounts, views, strict=True)
         ]
         if self.is_new("accounts", rows):
-            self.accounts.cursor = accounts.index(chosen)
             self.accounts.show(len(rows), rows.__getitem__)
+            self.accounts.choose_quietly(accounts.index(chosen))
         listed = () if self.app.is_for_audience else wallets.contacts
         contacts = [(Cell(contact.label), Cell(holders.shorten(contact.address), "muted")) for contact in listed]
         if self.is_new("contacts", contacts):
-            self.contacts.show(len(contacts), contacts.__getitem__)
+            self.contacts.show(len(contacts), contacts.__getitem__, [contact.address for contact in listed].__getitem__)
         if self.is_new("lock", wallets.is_locked):
             self.query_one("#do-lock", KeyButton).relabel("Unlock" if wallets.is_locked else "Lock")
             if wallets.has_timed_out:
@@ -470,7 +473,6 @@ class WalletView(Panels, View):
         draft = draft._replace(is_max=request.is_max)
         if is_sent := await review_and_send(self.app, draft, IRREVERSIBLE):
             self.form.fill()
-            self.history.cursor = 0
             self.history.focus()
         return is_sent
 

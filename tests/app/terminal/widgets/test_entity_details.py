@@ -42,7 +42,8 @@ async def test_keys_select_explain_and_copy_fields(stage) -> None:
         await pilot.pause()
         assert app.get_lines()[2] == " state     refused              nonce ?"
         assert fields.fields[fields.cursor].key == "state"
-        assert [*asked, *dict.fromkeys(map(type, app.seen))] == ["why", FieldList.CopyAsked, FieldList.Opened]
+        posted = [*dict.fromkeys(map(type, app.seen))]
+        assert [*asked, *posted] == ["why", FieldList.FieldChosen, FieldList.CopyAsked, FieldList.Opened]
         fields.show(FIELDS[1:])
         assert fields.cursor == 1  # still on "state"
 
