@@ -23,6 +23,9 @@ arrows and `enter`. Everything else is under **All commands**, including the com
 you want in your own words, such as "bump" or "back up": that also finds lessons, terms, faults and scenarios. An entry
 that can't be chosen says why. In dialogs, the arrows move between fields and buttons, and typing filters any list.
 
+Take your time: the run goes on, but a menu or a dialog acts on the item that it named, or says why it no longer can. In
+a live list, the cursor keeps its row until you choose one, and then stays with that item.
+
 The bottom line shows up to six keys that work at the moment. `h` lists all of them, and `ctrl+p` all commands. `ctrl+z`
 suspends the program. An `enter` that comes before you can have read a question is dropped, and the program says so.
 
