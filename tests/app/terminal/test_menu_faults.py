@@ -17,6 +17,14 @@ async def test_starts_the_typed_fault(tmp_path: Path, text: str) -> None:
         assert [fault.command for fault in player.app.world.faults] == [parse_fault(text)]
 
 
+async def test_a_flood_says_that_blocks_will_not_fill(tmp_path: Path) -> None:
+    async with play(tmp_path, (80, 24), ("network",), scenario="sandbox") as player:
+        await player.press("escape", "M", *"traffic 30/s")
+        await player.see("try to pay 30 times", "skip")
+        await player.press("enter")
+        await player.see("Blocks won't fill", "“classroom”")
+
+
 @pytest.mark.parametrize("text", ["stop n99", "traffic 2.5/s"])
 async def test_a_wrong_number_starts_no_similar_fault(tmp_path: Path, text: str) -> None:
     async with play(tmp_path, (80, 24), ("network",)) as player:

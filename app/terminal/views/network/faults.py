@@ -21,13 +21,14 @@ from app.run.faults.fault_words import (
 )
 from app.run.faults.healing import has_manual_faults, is_taught
 from app.run.faults.syntax import has_location, list_endings, list_faults, parse_fault, write_fault
+from app.run.faults.traffic_words import describe_spare_room
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.healing import heal_network
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
 from chain.errors import InvalidInput
 from chain.network.placement import BRIDGE, SLUGS, check_place, find_nodes
-from chain.simulation.commands import FAULTS, Fault, Heal, get_node
+from chain.simulation.commands import FAULTS, Fault, Heal, Traffic, get_node
 from chain.simulation.faults import find_faults, get_name
 from chain.simulation.world import World
 
@@ -177,7 +178,7 @@ def build_choice(world: World, fault: Fault) -> Choice:
         title=write_fault(fault, name),
         note=describe_briefly(fault),
         more=" ".join((verb.title, verb.synonyms.replace(",", ""), region)),
-        detail=describe_fault(fault, name),
+        detail=preview_fault(world, fault) if isinstance(fault, Traffic) else describe_fault(fault, name),
     )
 
 
@@ -213,5 +214,12 @@ def start_fault(app: Program, text: str | None) -> None:
         is_heal = text.startswith(HEAL)
         number = text.removeprefix(HEAL)
         command = Heal(int(number)) if is_heal else parse_fault(text)
-        if app.submit(command) and (simplification := describe_simplification(command, app.world.consensus.name)):
-            app.show_notice(simplification, "warning", lasts_s=20)
+        if app.submit(command) and (caveat := _describe_caveat(app.world, command)):
+            app.show_notice(caveat, "warning", lasts_s=20)
+
+
+def _describe_caveat(world: World, command: Fault | Heal) -> str:
+    """Return what a fault won't do although the user may expect it. The menu has no room to say so beforehand."""
+    if isinstance(command, Traffic) and command.per_s:
+        return describe_spare_room(world)
+    return describe_simplification(command, world.consensus.name)
