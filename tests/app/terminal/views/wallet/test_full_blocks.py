@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from chain.units import SECOND
 from tests.helpers.quiet_pilot import in_menu
 from tests.helpers.wallet_player import play
 
@@ -18,6 +19,8 @@ async def test_the_dialog_leads_to_rising_fees_and_a_payment_to_speed_up(
         await player.see("try to pay 8 times", "Blocks won't fill", "“classroom”", "blocks”.")
         await player.press("escape", *in_menu("full blocks"))
         await player.until(lambda: player.session.simulation.scenario.name == "classroom")
+        player.session.is_playing = False  # from here on, only the test moves the clock
+        await player.advance(30 - player.session.now_us / SECOND)
         await player.press("3", "f")
         await player.advance_until(
             lambda: player.app.payments.compute_account(player.app.account.address).balance.spendable
