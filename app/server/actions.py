@@ -12,6 +12,7 @@ from app.run.commands.command_words import name_command
 from app.run.faults.syntax import list_endings
 from app.server.errors import Refusal
 from app.server.host import SessionHost
+from chain.economy.traffic import MAX_UNDER_WAY
 from chain.errors import CommandRefused, NodeRefused
 from chain.simulation.commands import Command, PlayWarGame
 from chain.simulation.simulation import Simulation
@@ -23,7 +24,12 @@ FAULTS: Final = (
     ("loss all for 1m", "Lose messages", "Some messages are lost and must be sent again."),
     ("stop minority for 1m", "Switch nodes off", "With fewer miners, blocks take longer."),
     ("churn all for 1m", "Let nodes come and go", "Returning nodes catch up with the others."),
-    ("traffic 20/s for 1m", "Fill the blocks", "Simulated users pay more often, and fees rise."),
+    (
+        "traffic 20/s for 1m",
+        "Send more payments",
+        f"Simulated users try to pay more often, but skip a payment while they have {MAX_UNDER_WAY} pending. "
+        "So blocks may not fill, and fees may even fall.",
+    ),
 )
 """Actions on the teacher's page, with their titles and effects."""
 HEAL: Final = "heal"
