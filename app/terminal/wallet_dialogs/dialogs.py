@@ -92,7 +92,9 @@ class ContactDialog(Dialog):
                 "address", "address", address, "cr1q… or 0x…", check=lambda values: decode_address(values["address"])
             ),
         ]
-        others = [FormButton("Delete this contact", partial(self._delete, edited), id="remove")] if edited else []
+        others = (
+            [FormButton("Delete this contact", partial(self._ask_to_delete, edited), id="remove")] if edited else []
+        )
         if label:
             title = "Edit a contact"
         elif address:
@@ -110,9 +112,14 @@ class ContactDialog(Dialog):
             )
         )
 
-    def _delete(self, contact: Contact, _: Values) -> bool:
-        self._book.remove(contact)
-        return True
+    def _ask_to_delete(self, contact: Contact, _: Values) -> Form:
+        lead = (
+            f"This deletes “{clean(contact.label, 40)}” from the address book, with the address\n"
+            f"{write_address(contact.address, self.app.ledger)}"
+        )
+        return Form(
+            "Delete this contact?", lead, button="Delete", act=lambda _: self._book.remove(contact), variant="error"
+        )
 
     def _save(self, label: str, address: str, *replaced: Contact) -> Contact | Form:
         try:

@@ -498,7 +498,14 @@ async def test_a_name_in_the_address_book_can_be_paid(home: Path) -> None:
         player.wallet.contacts.focus()
         await player.press("k")
         await player.expect(ContactDialog)
-        await player.pilot.click("#remove")
+        await player.click("Delete this contact")
+        await player.see("Delete this contact?", "This deletes “Bakery [b]”")
+        await player.press("escape")
+        await player.see("Edit a contact")
+        assert [contact.label for contact in player.app.wallets.contacts] == ["Bakery [b]"]
+        await player.click("Delete this contact")
+        await player.see("Delete this contact?")
+        await player.press("enter")
         await player.home_again()
         assert player.app.wallets.contacts == ()
 
