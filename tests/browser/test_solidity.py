@@ -11,7 +11,7 @@ from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.sharing import write_line
 from chain.scenario import apply_settings, build
 from tests.browser.host import serve_folder
-from tests.browser.xterm import press, see, wait_for
+from tests.browser.xterm import paste, press, see, wait_for
 
 ROOT = Path(__file__).parents[2]
 SILVER = (ROOT / "tests/chain/contracts/material/Silver.sol").read_text(encoding="utf-8")
@@ -23,11 +23,6 @@ contract Toll {
         uint256 cents = SafeMath.div(msg.value, 0.01 ether);
         console.log("cents:", cents);
     }
-}"""
-PASTE = """(field, text) => {
-  const clipboardData = new DataTransfer();
-  clipboardData.setData("text/plain", text);
-  field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true }));
 }"""
 STEP = re.compile(r"step\s+(\d+)\s+of")
 
@@ -77,7 +72,7 @@ async def test_a_pasted_token_is_compiled_deployed_called_and_debugged(desktop: 
         await page.evaluate("navigator.serviceWorker.ready.then(() => null)")
         assert not {"soljson.js", "openzeppelin.dat"} & set(host.requested)
 
-        await page.locator(".xterm-helper-textarea").evaluate(PASTE, SILVER.replace("500);", "500)"))
+        await paste(page, SILVER.replace("500);", "500)"))
         await see(page, "contract Silver")
         host.breaks["soljson.js"] = 1
         await press(page, "Control+r")
@@ -119,7 +114,7 @@ async def test_a_contract_from_a_course_takes_ether_prints_and_shows_its_variabl
         ):
             await press(page, key)
             await see(page, text)
-        await page.locator(".xterm-helper-textarea").evaluate(PASTE, TOLL)
+        await paste(page, TOLL)
         await see(page, "contract Toll")
         await press(page, "Control+r")
         await see(page, "one coin is 1 ether")

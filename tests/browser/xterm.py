@@ -69,8 +69,8 @@ async def wait_until_kept(page: Page, text: str) -> None:
     await poll(lambda: page.evaluate(KEPT), lambda files: text in files)
 
 
-async def tap(page: Page, text: str) -> None:
-    """Tap on a text in the terminal once it stays in its place."""
+async def locate(page: Page, text: str, letters: float) -> tuple[float, float]:
+    """Return the point that is so many letters into a text in the terminal, once the text stays in its place."""
     await see(page, text)
     row = page.locator(".xterm-rows > div").filter(has_text=text).first
     last = None
@@ -78,8 +78,12 @@ async def tap(page: Page, text: str) -> None:
         last = box
         await page.wait_for_timeout(600)
     line = (await row.inner_text()).replace("\xa0", " ")
-    fraction = (line.index(text) + len(text) / 2) / len(line)
-    await page.touchscreen.tap(box["x"] + box["width"] * fraction, box["y"] + box["height"] / 2)
+    fraction = (line.index(text) + letters) / len(line)
+    return box["x"] + box["width"] * fraction, box["y"] + box["height"] / 2
+
+
+async def tap(page: Page, text: str) -> None:
+    await page.touchscreen.tap(*await locate(page, text, len(text) / 2))
 
 
 async def press(page: Page, *keys: str) -> None:
@@ -88,8 +92,15 @@ async def press(page: Page, *keys: str) -> None:
             await page.keyboard.press("Space" if key == " " else key)
 
 
-async def load_wallet(page: Page, path: Path, phrase: str) -> None:
-    Keystore(path, cost=CHEAPEST).create(Secret(phrase), Secret(PASSWORD), label=path.name)
+async def paste(page: Page, text: str, key: str = "ControlOrMeta+v") -> None:
+    """Paste from the browser's clipboard. A made-up event would leave out what the browser itself does with a paste."""
+    await page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    await page.evaluate("(text) => navigator.clipboard.writeText(text)", text)
+    await press(page, key)
+
+
+async def load_wallet(page: Page, path: Path, phrase: str, password: str = PASSWORD) -> None:
+    Keystore(path, cost=CHEAPEST).create(Secret(phrase), Secret(password), label=path.name)
     with zipfile.ZipFile(path.with_suffix(".zip"), "w") as archive:
         archive.write(path, "chainroom/wallet.json")  # as the Finder compresses an unpacked export
     await page.locator("#file").set_input_files(path.with_suffix(".zip"))

@@ -10,7 +10,8 @@ Source: libsodium's crypto_pwhash (Argon2id, RFC 9106) and crypto_secretbox (XSa
 """
 
 import json
-from collections.abc import Mapping
+import sys
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
@@ -58,11 +59,20 @@ def close_box(phrase: Secret[str], passphrase: Secret[str], password: Secret[str
 def open_box(vault: Mapping[str, Any], password: Secret[str], where: Path) -> tuple[Secret[str], Secret[str]]:
     """Decrypt phrase and passphrase. Raises WrongPassword, DamagedFile."""
     salt, box, cost = check_vault(vault, where)
-    try:
-        content = json.loads(SecretBox(_compute_key(password, salt, cost)).decrypt(box))
-    except CryptoError:
-        raise WrongPassword("That is not the password for this wallet.", where) from None
-    return Secret(content["phrase"]), Secret(content["passphrase"])
+    for candidate in _iter_candidates(password):
+        try:
+            content = json.loads(SecretBox(_compute_key(candidate, salt, cost)).decrypt(box))
+        except CryptoError:
+            continue
+        return Secret(content["phrase"]), Secret(content["passphrase"])
+    raise WrongPassword("That is not the password for this wallet.", where)
+
+
+def _iter_candidates(password: Secret[str]) -> Iterator[Secret[str]]:
+    """Yield the password, and in a browser tab its double: up to 0.12.0, a pasted one arrived there twice."""
+    yield password
+    if sys.platform == "emscripten":
+        yield Secret(2 * password.reveal())
 
 
 def check_vault(vault: Mapping[str, Any], where: Path) -> tuple[bytes, bytes, Cost]:

@@ -1,5 +1,6 @@
 // The terminal of the program. It fills the element #terminal, which the page never redraws.
 import { byId } from "../components/dom.js";
+import { keepSelection } from "./clipboard.js";
 import { copyFromProgram } from "./share.js";
 import { takeSwipes, takeText } from "./touch-input.js";
 
@@ -81,6 +82,7 @@ export async function loadTerminal({ onKey, onResize }) {
     return true;
   });
   speakCursor(terminal);
+  keepSelection(terminal);
   takeText(terminal, onKey);
   takeSwipes(terminal, onKey);
   const leave = (event) => {

@@ -1,5 +1,6 @@
 // What the terminal needs on phones: text from their keyboards, and scrolling with a finger.
 import { byId } from "../components/dom.js";
+import { isClipboardKey } from "./clipboard.js";
 
 const SPARE = " ".repeat(8); // phones don't report a backspace in an empty field
 const BACKSPACE = "\x7f";
@@ -37,10 +38,13 @@ export function takeText(terminal, type) {
   };
   terminal.attachCustomKeyEventHandler((event) => {
     const isChange = event.type === "keydown" && event.keyCode === COMPOSING_KEY; // the text says which
-    const isPaste = (event.ctrlKey || event.metaKey) && event.key === "v";
     isKey = event.type === "keypress"; // the terminal sends it
     if (event.type === "keyup" && event.keyCode !== COMPOSING_KEY) renew();
-    return !isChange && !isPaste;
+    return !isChange && !isClipboardKey(terminal, event);
+  });
+  field.addEventListener("paste", (event) => {
+    event.preventDefault(); // the terminal has sent the text, and emptied the field
+    renew();
   });
   const intercept = (event) => {
     event.stopPropagation();

@@ -12,6 +12,7 @@ import sys
 import traceback
 from collections.abc import Callable
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -535,3 +536,19 @@ def test_a_lack_of_memory_is_not_reported_as_a_wrong_password(made: Keystore, mo
     with pytest.raises(StorageError, match="not enough memory") as caught:
         made.unlock(PASSWORD)
     assert not isinstance(caught.value, WrongPassword)
+
+
+def test_only_a_tab_tries_a_password_doubled(keystore: Keystore, monkeypatch: pytest.MonkeyPatch) -> None:
+    doubled = Secret(2 * PASSWORD.reveal())
+    keystore.create(PHRASE, doubled, PASSPHRASE)
+    before = keystore.path.read_bytes()
+    with pytest.raises(WrongPassword):
+        keystore.unlock(PASSWORD)
+    monkeypatch.setattr(encryption, "sys", SimpleNamespace(platform="emscripten"))
+    assert keystore.reveal_phrase(PASSWORD) == keystore.reveal_phrase(doubled) == (PHRASE, PASSPHRASE)
+    with pytest.raises(WrongPassword):
+        keystore.unlock(OTHER)
+    assert keystore.path.read_bytes() == before
+    keystore.change_password(PASSWORD, OTHER)
+    monkeypatch.setattr(encryption, "sys", sys)
+    assert keystore.reveal_phrase(OTHER) == (PHRASE, PASSPHRASE)
