@@ -53,6 +53,7 @@ pytest.register_assert_rewrite(*HELPERS - sys.modules.keys())  # so that their f
 
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # otherwise each program that a test starts compiles all modules again
 sys.dont_write_bytecode = False
+os.environ["SSH_CONNECTION"] = "tests"  # over SSH, the program leaves this computer's clipboard alone
 if signal.getsignal(signal.SIGINT) == signal.SIG_IGN:  # as in a background job; every program would inherit that
     signal.signal(signal.SIGINT, signal.default_int_handler)
 gc.set_threshold(8_000_000, 10, 10)  # hardly ever during a test; see ``collect_garbage``

@@ -26,11 +26,27 @@ that can't be chosen says why. In dialogs, the arrows move between fields and bu
 Take your time: the run goes on, but a menu or a dialog acts on the item that it named, or says why it no longer can. In
 a live list, the cursor keeps its row until you choose one, and then stays with that item.
 
-The bottom line shows up to six keys that work at the moment. `h` lists all of them, and `ctrl+p` all commands. `ctrl+z`
-suspends the program. An `enter` that comes before you can have read a question is dropped, and the program says so.
+The bottom line shows up to six keys that work at the moment. `h` lists all of them, and `ctrl+p` all commands. Outside
+fields, `ctrl+z` suspends the program, and `fg` brings it back. An `enter` that comes before you can have read a
+question is dropped, and so is one that you are still holding. The program says so. The click that gives the window its
+focus does nothing else, if your terminal reports the focus.
 
 On a Russian, Ukrainian, Greek, Hebrew, Arabic or Korean keyboard, press the key in the place of the Latin letter.
-`y` asks the terminal to copy, which some terminals ignore. Press it again to see the text, or to write it to a file.
+
+## Copying and pasting
+
+`y` copies the selected item, and `ctrl+v` pastes. On Linux, install `xclip`, or `wl-clipboard` on Wayland.
+
+| where chainroom runs | copying | `ctrl+v` |
+| --- | --- | --- |
+| on your own desktop | uses its clipboard, and says "Copied" | pastes its clipboard |
+| in tmux or screen | uses the clipboard of the computer that they run on | can't read it |
+| over SSH, or without such a tool | only asks the terminal, which may ignore that | can't read it |
+
+If a copy may have failed, press `y` again to see the text, or to write it to a file. Where chainroom can't read the
+clipboard, paste with your terminal's key: usually `ctrl+shift+v`, or `cmd+v` on a Mac. There, `ctrl+v` gives an editor
+what you last copied in chainroom. A one-line field gets that only if you haven't left the window since, and a password
+never does. chainroom reads the clipboard only when you paste.
 
 ## On a figure
 

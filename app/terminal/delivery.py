@@ -21,6 +21,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from textual import events
+from textual.geometry import Offset
 from textual.widget import Widget
 
 from app.terminal.shell.pointer import RIGHT_BUTTON, select_at
@@ -82,8 +83,12 @@ class Delivery:
         elif not (isinstance(event, events.MouseDown | events.MouseUp) and event.button == RIGHT_BUTTON):
             app.input_queue.put(event)
         elif isinstance(event, events.MouseDown):
-            app.input_queue.call(partial(select_at, app, event.screen_offset))
-            app.input_queue.call(partial(app.action_menu, event.screen_offset))
+            app.input_queue.call(partial(self._click, event, partial(select_at, app)))
+            app.input_queue.call(partial(self._click, event, app.action_menu))
+
+    async def _click(self, press: events.MouseDown, act: Callable[[Offset], None]) -> None:
+        if not await self._app.window_focus.is_returning(press):
+            act(press.screen_offset)
 
     def send_tick(self, tick: "Callable[[Session], None]") -> None:
         """Let the clock act on the run."""

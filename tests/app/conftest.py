@@ -73,6 +73,7 @@ def quiet_pilot() -> Iterator[None]:
             monkeypatch.setattr(name, 3600)
         monkeypatch.setattr("app.terminal.views.contracts.desk.run_in_turns", run_at_once)
         monkeypatch.setattr("app.terminal.application.REST_AFTER_S", 0.0)
+        monkeypatch.setattr("app.terminal.shell.input_queue.REPEAT_S", 0.0)  # a pilot holds no key
         monkeypatch.setattr("app.terminal.figures.motion.MOTION_S", 0.0)
         monkeypatch.setattr("app.terminal.serve.EVERYWHERE", "127.0.0.1")
         yield

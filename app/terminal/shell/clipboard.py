@@ -1,12 +1,10 @@
-"""Copying to the clipboard.
+"""What the user is told about a copy. Unless it is known to have worked, the text can be had in another way."""
 
-A program can only ask its terminal to copy. Some terminals ignore that, and none answers. So no message claims that
-something was copied, and the text can always be had in another way.
-"""
-
+from functools import partial
 from math import inf
 from typing import Final
 
+from app.terminal.shell.clipboards import Copy
 from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program, find_page
 
@@ -17,16 +15,22 @@ AGAIN_S: Final = 60.0
 
 
 def copy_text(app: Program, text: str, what: str) -> None:
-    """Ask the terminal to copy a text, and say so. If it is copied again soon after, show it, unless presenting."""
+    """Copy a text, and say so. If an uncertain copy is repeated soon after, show the text, unless presenting."""
     is_again = text == app.clipboard and read_time_s() < app.copied_s + AGAIN_S
-    app.copy_to_clipboard(text)
-    if is_again and not app.is_presenting:
+    if not text:
+        app.show_notice("There is nothing to copy here.")
+    elif is_again and not app.is_presenting:
+        app.clipboards.copy(text)
         app.press_guard.once(lambda: show_text(app, text))
-        return
-    app.copied_s = read_time_s()
-    shown = text if len(text) <= 24 else f"{text[:12]}…{text[-8:]}"
-    named = what if "\n" in text else f"{what}: {shown}"
-    app.show_notice(f"{PROBABLY_COPIED} {named}. If pasting doesn't work, copy again to see the full text.")
+    else:
+        shown = text if len(text) <= 24 else f"{text[:12]}…{text[-8:]}"
+        app.clipboards.copy(text, partial(_report, app, what if "\n" in text else f"{what}: {shown}"))
+
+
+def _report(app: Program, named: str, copy: Copy) -> None:
+    app.copied_s = -inf if copy.is_certain else read_time_s()
+    doubt = f"{PROBABLY_COPIED} {named}. If pasting doesn't work, copy again to see the full text. {copy.advice}"
+    app.show_notice(f"Copied {named}." if copy.is_certain else doubt.strip(), is_answer=True)
 
 
 def show_text(app: Program, text: str) -> None:

@@ -16,6 +16,7 @@ from app.base.search import Terms, search
 from app.base.storage.import_export import propose_path, write_text
 from app.base.text import clean, fit
 from app.terminal.shell.clipboard import PROBABLY_COPIED
+from app.terminal.shell.clipboards import Copy
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
 from app.terminal.widgets.description import Description
 from app.terminal.widgets.filtering_list import NOTHING_FOUND
@@ -278,10 +279,12 @@ class TextDialog(Dialog):
         super().__init__(Form(title, lead, [area], others=others, width=100))
 
     def _copy(self, text: Secret[str]) -> None:
-        self.app.copy_to_clipboard(text.reveal())
-        self.form.show_message(
-            f"{PROBABLY_COPIED} it. If pasting doesn't work, write the text to a file.", is_good=True
-        )
+        def report(copy: Copy) -> None:
+            doubt = f"{PROBABLY_COPIED} it. If pasting doesn't work, write the text to a file. {copy.advice}"
+            if self.is_active:  # the answer may come after the dialog was closed
+                self.form.show_message("Copied." if copy.is_certain else doubt.strip(), is_good=True)
+
+        self.app.clipboards.copy(text.reveal(), report)
 
     def _write(self, file_name: str, text: Secret[str]) -> None:
         self.app.push_screen(build_save_dialog(file_name, text.reveal()))

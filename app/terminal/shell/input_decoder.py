@@ -92,7 +92,7 @@ class InputDecoder:
     def _take_next(self) -> list[Message]:
         if self._waiting.startswith(_PASTE_START):
             pasted, _, self._waiting = self._waiting.partition(_PASTE_END)
-            return [events.Paste(_decode(_SEQUENCE.sub(b"", pasted).translate(None, delete=b"\x00\x1b")))]
+            return [build_paste(pasted)]
         if sequence := self._take(_SEQUENCE):
             return self._parse_sequence(sequence)
         if self._take(_UNFINISHED_SEQUENCE):
@@ -125,6 +125,11 @@ class InputDecoder:
             case [events.Key(is_printable=True)] if _FUNCTION_KEY.fullmatch(sequence):
                 return []  # Textual has taken the number of an unknown key for a character
         return messages
+
+
+def build_paste(data: bytes) -> events.Paste:
+    """Return the event for a pasted text, without anything that could steer a terminal."""
+    return events.Paste(_decode(_SEQUENCE.sub(b"", data).translate(None, delete=b"\x00\x1b")))
 
 
 def _parse_key(text: str) -> list[Message]:

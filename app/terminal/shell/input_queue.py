@@ -10,6 +10,7 @@ import asyncio
 import time
 from collections import deque
 from collections.abc import Callable
+from itertools import takewhile
 from math import inf
 from typing import Final
 
@@ -19,8 +20,11 @@ from textual.widget import Widget
 
 from app.base.keyboards import find_latin_key, is_foreign
 from app.terminal.shell.accessibility import is_field, takes_letters
+from app.terminal.shell.caps_lock import find_meant_key
+from app.terminal.shell.clipboards import Clipboards
 from app.terminal.shell.life_cycle import LifeCycle
-from app.terminal.shell.presses import MOMENT_S, QUIT, PressGuard, read_time_s
+from app.terminal.shell.presses import MOMENT_S, QUIT, PressGuard, is_repeat, read_time_s
+from app.terminal.shell.window_focus import WindowFocus
 from app.terminal.widgets.internals import get_key_bindings, get_key_name, is_loop_idle, report_crash
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.phase import Phase, Phased
@@ -35,6 +39,8 @@ MAX_ROUNDS: Final = 200
 """Rounds of the event loop in which any dialog has opened, however slow the computer is."""
 LEAVE_AFTER_S: Final = 1.0
 """Time that ctrl+q leaves to the input before it. The rest is dropped."""
+REPEAT_S = 0.22
+"""Time within which a held key repeats, at five times a second or more."""
 _PAUSE_S: Final = 0.007
 _get_work_s: Final = getattr(time, "thread_time", time.process_time)
 """Processor time of the event loop alone, because other threads may be at work. A browser tab has only one."""
@@ -45,10 +51,16 @@ _WORD_KEYS: Final = {"alt+d": "alt+delete", "alt+b": "ctrl+left", "alt+f": "ctrl
 class InputQueue:
     """The input that waits for its turn."""
 
-    def __init__(self, app: App[None], life_cycle: LifeCycle, guard: PressGuard) -> None:
+    def __init__(
+        self, app: App[None], life_cycle: LifeCycle, guard: PressGuard, focus: WindowFocus, clipboards: Clipboards
+    ) -> None:
         self._app = app
         self._life_cycle = life_cycle
         self._guard = guard
+        self._focus = focus
+        self._clipboards = clipboards
+        self._is_press_dropped = False
+        """Whether the mouse's button is down, and its press was dropped."""
         self.intercept: Callable[[str], bool] = lambda _: False
         """Sees each key before the screen does, and returns whether it has used it up."""
         self._waiting: deque[events.Event] = deque()
@@ -138,15 +150,34 @@ class InputQueue:
                 self._leave_s = inf
             elif time.monotonic() > self._leave_s:
                 continue
-            try:
-                await self._deliver(event)
-            except Exception as error:
-                report_crash(app, error)
-            if isinstance(event, events.Key | events.Paste | events.MouseDown | events.MouseUp | events.Callback):
-                await self._rest(app.focused if _is_letter(event) else None)
-                self._guard.note_rest()
-            while self._at_rest:
-                self._at_rest.pop(0)()
+            if not await self._is_void(event):
+                await self._take_turn(event)
+            self._finish_turn()
+        self._finish_turn()
+
+    async def _take_turn(self, event: events.Event) -> None:
+        try:
+            await self._deliver(event)
+        except Exception as error:
+            report_crash(self._app, error)
+        if isinstance(event, events.Key | events.Paste | events.MouseDown | events.MouseUp | events.Callback):
+            await self._rest(self._app.focused if _is_letter(event) else None)
+            self._guard.note_rest()
+
+    def _finish_turn(self) -> None:
+        while self._at_rest:
+            self._at_rest.pop(0)()
+
+    async def _is_void(self, event: events.Event) -> bool:
+        """Return whether an event is the press that returns the window's focus, or the rest of a dropped press."""
+        is_drag = isinstance(event, events.MouseMove) and bool(event.button)
+        if isinstance(event, events.MouseDown):
+            self._is_press_dropped = await self._focus.is_returning(event)
+            return self._is_press_dropped
+        if self._is_press_dropped and (is_drag or isinstance(event, events.MouseUp)):
+            self._is_press_dropped = is_drag
+            return True
+        return False
 
     async def _deliver(self, event: events.Event) -> None:
         """Pass an event on. The terminal's own keys also work in dialogs, which hide the program's bindings."""
@@ -161,9 +192,45 @@ class InputQueue:
         if key == "ctrl+q" and app.screen.is_modal:
             await app.run_action("quit")
         elif key == "ctrl+z" and not get_key_bindings(app.focused or app, key):  # in an editor, it undoes
-            await app.run_action("suspend_process")
-        elif self._guard.accepts(event) and not self.intercept(key):
+            await self._suspend()
+        elif key == "ctrl+v":
+            if (paste := await self._clipboards.fetch_paste()) is not None:
+                await self._deliver(paste)
+        elif await self._is_meant(event) and not self.intercept(key):
+            if isinstance(event, events.Paste):  # a terminal that asks before pasting returns the focus afterwards
+                app.app_focus = True
             await App.on_event(app, event)
+
+    async def _suspend(self) -> None:
+        if takes_letters(self._app.focused):
+            self._guard.report_dropped("ctrl+z")
+        else:
+            await self._app.run_action("suspend_process")
+
+    async def _is_meant(self, event: events.Event) -> bool:
+        """Return whether the user has meant an event for what is on the screen. If not, they may be told why."""
+        is_held = self._guard.may_be_held(event) and await self._is_repeated(event)
+        if not self._guard.accepts(event, is_held=is_held):
+            self._is_press_dropped |= isinstance(event, events.MouseDown)
+            return False
+        if isinstance(event, events.Key) and (meant := find_meant_key(self._app.screen, event.key)):
+            self._guard.report(f"{event.key} does nothing here. If Caps Lock is on, turn it off and press {meant}.")
+            return not self._app.screen.is_modal  # a dialog would put its own message in that place
+        return True
+
+    async def _is_repeated(self, press: events.Event) -> bool:
+        """Wait a moment for what follows an enter, and return whether that shows the key to be held."""
+        times_s = [press.time]
+        end_s = time.monotonic() + REPEAT_S
+        while True:
+            presses = [event for event in self._waiting if isinstance(event, events.Key | events.MouseDown)]
+            repeats = list(takewhile(lambda event: getattr(event, "key", "") == "enter", presses))
+            if len(repeats) >= len(times_s):
+                times_s = [press.time, *(repeat.time for repeat in repeats)]
+                end_s = time.monotonic() + REPEAT_S
+            if is_repeat(times_s) or len(repeats) < len(presses) or time.monotonic() >= end_s:
+                return is_repeat(times_s)
+            await asyncio.sleep(_PAUSE_S)
 
     async def _rest(self, field: Widget | None = None) -> None:
         """Wait until nothing is left to do, or until another letter follows into the same field."""

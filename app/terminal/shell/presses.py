@@ -1,10 +1,13 @@
 """The guard against double presses: an enter or a click only answers what the user can have seen.
 
 The second half of a double press neither signs what the first one opened, nor opens what lies under the dialog that it
-closed. A press that is dropped says so.
+closed. A press that is dropped says so, unless it is the second half of a double click, which is a habit.
+
+A held key is a series of presses that begins after the keyboard's delay, which may be seconds. Its first repeat can
+only be told from a new press by those that follow it (``is_repeat``).
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from enum import Enum, auto
 from math import inf
 from typing import Final, NamedTuple
@@ -20,12 +23,15 @@ from app.terminal.widgets.modal import Modal
 
 MOMENT_S: Final = 0.5
 """Time in which nobody can read a question and answer it, and longest time between the halves of a double press."""
+FINGER_S: Final = (0.01, 0.07)
+"""Two presses this far apart come from the keyboard: no finger is so fast. Closer ones were only sent together."""
 QUIT, *_ = get_command("app.quit").key.split(",")
 DROPPED: Final = {
     "enter": "You pressed enter too soon. Wait a moment, then press it again.",
     "click": "You clicked too soon. Wait a moment, then click again.",
     QUIT: f"chainroom didn't quit because {QUIT} was typed as part of a word.",
     "held": "Your key presses were ignored because the run is still opening.",
+    "ctrl+z": "This field has no undo. Outside a field, ctrl+z suspends chainroom.",
     "alphabet": "Shortcuts use Latin letters. Switch your keyboard to English, or use the arrows and f10.",
 }
 """What the user is told about a dropped press."""
@@ -46,6 +52,13 @@ def is_unread(widget: Widget, event: events.Event) -> bool:
     """
     shown_s: float = getattr(widget, "shown_s", -inf)
     return event.time < shown_s + MOMENT_S
+
+
+def is_repeat(times_s: Sequence[float]) -> bool:
+    """Return whether presses of one key in quick succession come from holding it, rather than pressing it twice."""
+    if len(times_s) == 2:
+        return FINGER_S[0] <= times_s[1] - times_s[0] <= FINGER_S[1]
+    return len(times_s) > 2
 
 
 class InputState(NamedTuple):
@@ -105,6 +118,11 @@ def judge_press(state: InputState, press: Press) -> PressVerdict:
     return PressVerdict.REFUSE if is_refused else PressVerdict.ACCEPT
 
 
+def _is_near(click: Offset, previous: Press) -> bool:
+    """Return whether a click is where the previous press was. A hand slips by a column between the two."""
+    return isinstance(previous, Offset) and click.y == previous.y and abs(click.x - previous.x) <= 1
+
+
 class PressGuard:
     """Judges each press by the previous one, and by how long its target has been on the screen."""
 
@@ -121,8 +139,16 @@ class PressGuard:
         self.is_double = False
         """Whether the current press repeats the previous one."""
 
-    def accepts(self, event: events.Event) -> bool:
-        """Return whether to pass an event on, and remember it for the next decision."""
+    def may_be_held(self, event: events.Event) -> bool:
+        """Return whether an event may be the first repeat of a held enter, and would be taken for a new press."""
+        if not (isinstance(event, events.Key) and event.key == self._previous == "enter"):
+            return False
+        screen = self._app.screen
+        state = self._read_state(event, getattr(screen, "form", screen))
+        return not state.is_early and (state.has_new_target or not state.is_in_field)
+
+    def accepts(self, event: events.Event, *, is_held: bool = False) -> bool:
+        """Return whether to pass an event on, and remember it for the next decision. A held key's repeat is early."""
         screen = self._app.screen
         target = getattr(screen, "form", screen)
         if isinstance(event, events.Callback) or (isinstance(event, events.Paste) and event.text):
@@ -132,6 +158,7 @@ class PressGuard:
             return True
         press = event.key if isinstance(event, events.Key) else event.screen_offset
         state = self._read_state(event, target)
+        state = state._replace(is_early=state.is_early or is_held)
         verdict = judge_press(state, press)
         self.is_double = state.is_early and press == state.previous
         self._pressed_s = event.time
@@ -139,8 +166,10 @@ class PressGuard:
             self._previous = press
         if verdict is PressVerdict.ACCEPT:
             self._previous_target = target
-        else:
-            self.report_dropped(press if isinstance(press, str) else "click")
+        elif isinstance(press, str):
+            self.report_dropped(press)
+        elif not (state.is_in_word and _is_near(press, state.previous)):
+            self.report_dropped("click")
         return verdict is PressVerdict.ACCEPT
 
     def note_rest(self) -> None:
@@ -160,9 +189,13 @@ class PressGuard:
 
     def report_dropped(self, what: str) -> None:
         """Tell the user why a press was dropped. ``what`` is a key of ``DROPPED``."""
+        self.report(DROPPED[what], lasts_s=3)
+
+    def report(self, message: str, lasts_s: float | None = None) -> None:
+        """Tell the user why a press did nothing."""
         screen = self._app.screen
-        if not (isinstance(screen, Modal) and screen.note_dropped(DROPPED[what])):
-            self._app.notify(DROPPED[what], timeout=3)
+        if not (isinstance(screen, Modal) and screen.note_dropped(message)):
+            self._app.notify(message, timeout=lasts_s)
 
     def _read_state(self, event: events.Key | events.MouseDown, target: object) -> InputState:
         screen = self._app.screen

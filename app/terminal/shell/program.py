@@ -35,12 +35,14 @@ from app.base.storage.paths import get_saves, get_settings_file, get_shipped_sav
 from app.base.text import clean, fit
 from app.terminal.shell.accessibility import find_cursor, is_field
 from app.terminal.shell.aim import Aim
+from app.terminal.shell.clipboards import Clipboards
 from app.terminal.shell.input_queue import InputQueue
 from app.terminal.shell.life_cycle import LifeCycle
 from app.terminal.shell.output import Changes
 from app.terminal.shell.presses import PressGuard
 from app.terminal.shell.themes import DEFAULT_THEME, get_variable_defaults, install_themes
 from app.terminal.shell.waiting import Waits
+from app.terminal.shell.window_focus import WindowFocus
 from app.terminal.widgets.internals import (
     BaseApp,
     ChopsUpdate,
@@ -135,13 +137,15 @@ class Program(BaseApp):
         self.waits = Waits(self, self.show)
         self.life_cycle = LifeCycle(self, self.waits, lambda: self.session)
         self.press_guard = PressGuard(self)
-        self.input_queue = InputQueue(self, self.life_cycle, self.press_guard)
+        self.window_focus = WindowFocus()
+        self.clipboards = Clipboards(self, self.window_focus, self.press_guard)
+        self.input_queue = InputQueue(self, self.life_cycle, self.press_guard, self.window_focus, self.clipboards)
         self.entry = ""
         """What the opened link names (app/terminal/entry.py), until it is shown."""
         self.pressed_s = 0.0
         """Unix time of the latest key or click."""
         self.copied_s = -inf
-        """When the terminal was last asked to copy, on the clock of Textual's events."""
+        """When a copy was last made that may have failed, on the clock of Textual's events."""
         self._bad_themes: set[str] = set()
         """Problems of theme files, of which each is reported once."""
         self._cells: dict[int, list[Any]] = {}
@@ -192,6 +196,16 @@ class Program(BaseApp):
     @cursor_position.setter
     def cursor_position(self, position: Offset) -> None:
         self._cursor = position
+
+    def on_app_focus(self, report: events.AppFocus | events.AppBlur) -> None:
+        """Note that the window has got or lost the focus."""
+        self.window_focus.note(report)
+
+    on_app_blur = on_app_focus
+
+    def copy_to_clipboard(self, text: str) -> None:
+        """Copy without a message, as fields do."""
+        self.clipboards.copy(text)
 
     def simulate_key(self, key: str) -> None:
         """Process a key as an effect of the current one, before those that are still queued."""

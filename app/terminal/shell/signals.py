@@ -9,10 +9,13 @@ import os
 import signal
 from collections.abc import Callable
 from contextlib import suppress
+from typing import Final
 
 from textual.app import App
 
 from app.terminal.widgets.internals import resume_terminal, suspend_process
+
+SUSPENDED: Final = "chainroom is suspended. To come back, type fg and press enter."
 
 
 def follow_signals(app: App[None], leave: Callable[[int], object]) -> None:
@@ -27,7 +30,7 @@ def follow_signals(app: App[None], leave: Callable[[int], object]) -> None:
 
     def suspend(_: int) -> None:
         app.app_suspend_signal.publish(app)  # Textual does so only for ctrl+z
-        suspend_process(app)
+        suspend_process(app, SUSPENDED)
 
     def resume(_: int) -> None:
         if os.isatty(0):

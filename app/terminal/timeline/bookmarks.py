@@ -2,6 +2,7 @@
 
 from bisect import bisect_left
 from collections.abc import Iterable
+from functools import partial
 
 from app.base.background import IS_POSSIBLE
 from app.base.commands import name_key
@@ -15,6 +16,7 @@ from app.run.blocks.index import get_index
 from app.run.session import Session
 from app.run.sharing import write_line
 from app.terminal.shell.clipboard import PROBABLY_COPIED, show_text
+from app.terminal.shell.clipboards import Copy
 from app.terminal.shell.dialogs import WRITE_KEY, ChoiceDialog, TextDialog
 from app.terminal.shell.forms import Dialog, Form, FormButton
 from app.terminal.shell.keys_in_force import describe_way
@@ -100,7 +102,7 @@ def share(app: WalletProgram) -> None:
 def build_share_dialog(app: WalletProgram) -> Dialog:
     """Copy the current moment, and return a dialog that shows it: as a QR code if that fits."""
     line = _write_link(app)
-    app.copy_to_clipboard(line)
+    app.clipboards.copy(line, partial(_report_copy, app))
     title = "This story" if _is_story(app.run_shown) else "This moment"
     lead = _describe_copy(app)
     rows = get_qr_rows(line) if len(line) < LONGEST_CODE else []
@@ -116,6 +118,12 @@ def build_share_dialog(app: WalletProgram) -> Dialog:
     dialog = TextDialog(title, lead, line, file_name="moment.txt", others=[done])
     dialog.area.remove_class("entry")  # enter is for Done
     return dialog
+
+
+def _report_copy(app: WalletProgram, copy: Copy) -> None:
+    """The dialog opens before this is known, so it claims nothing."""
+    if copy.is_certain or copy.advice:
+        app.show_notice(copy.advice or "Copied.", is_answer=True)
 
 
 def _is_story(session: Session) -> bool:

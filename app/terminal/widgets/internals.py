@@ -5,10 +5,13 @@ does, and when another module uses one. Prefer the public API, and add something
 """
 
 import asyncio
+import os
 import re
+import signal
 import sys
 from abc import abstractmethod
 from collections.abc import Iterable
+from contextlib import suppress
 from typing import Any, Final
 
 import rich._wrap
@@ -305,11 +308,16 @@ def set_output(driver: Driver, output: object) -> None:
     driver._file = output  # type: ignore[attr-defined]
 
 
-def suspend_process(app: App[Any]) -> None:
-    """Give the terminal back to the shell, and stop the process."""
+def suspend_process(app: App[Any], farewell: str) -> None:
+    """Give the terminal back to the shell, print a line there, and stop the process."""
     driver = app._driver
-    if driver is not None and driver.can_suspend and not app._exit:
-        driver._sigtstp_application()  # type: ignore[attr-defined]
+    if driver is None or not driver.can_suspend or app._exit:
+        return
+    driver.suspend_application_mode()
+    driver._must_signal_resume = True  # type: ignore[attr-defined]
+    with suppress(OSError):
+        os.write(2, f"{farewell}\n".encode())
+    os.kill(os.getpid(), signal.Signals["SIGSTOP"])
 
 
 def resume_terminal(app: App[Any]) -> None:

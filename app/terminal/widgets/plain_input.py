@@ -102,8 +102,8 @@ class PlainInput(Input):
         if not self._is_in_form:
             self.notify(self.excess, severity="warning", markup=False)
 
-    def on_focus(self, _: events.Focus) -> None:
-        self._is_entered = True
+    def on_focus(self, event: events.Focus) -> None:
+        self._is_entered = not event.from_app_focus
 
     async def on_mouse_up(self, _: events.MouseUp) -> None:
         """Select the text with the first click, as the tab key does. The next one moves the cursor."""

@@ -49,7 +49,7 @@ class Copier(ScreenTour):
             if line not in self.copies:
                 self.app.screen.set_focus(widget)
                 widget.cursor = index
-                self.app.copy_to_clipboard("")
+                self.app._clipboard = ""
                 await self.player.press("y")
                 self.app.clear_notifications()
                 self.copies[line] = f"{location}, {line[0]}", self.app.clipboard

@@ -56,6 +56,7 @@ def test_starts_resizes_and_restores_the_terminal(open_terminal: Open) -> None:
         terminal.screen.reset()
         terminal.process.kill(signal.SIGCONT)
         terminal.wait_for("miners at work")
+    assert terminal.raw.count(b"To come back, type fg") == 2  # SIGSTOP gives no notice
     terminal.resize(50, 15)
     terminal.wait_for("needs a window of 60×18")
     terminal.press("q")

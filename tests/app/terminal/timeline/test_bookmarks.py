@@ -99,7 +99,7 @@ async def test_a_moment_is_copied_and_opened_again(
         assert line.startswith(PREFIX)
         assert program.screen.query_one(PlainArea).text == line  # for terminals that don't support copying
         await pilot.press("escape")
-        program.copy_to_clipboard("")
+        program._clipboard = ""
         program.screen.query_one(TransportBar).focus()
         await pilot.press("y", "escape")
         assert program.clipboard == line

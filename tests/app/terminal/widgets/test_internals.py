@@ -149,7 +149,7 @@ def test_the_driver_still_writes_and_suspends_as_expected() -> None:
     from textual.drivers.linux_driver import LinuxDriver
 
     assert "WriterThread(self._file)" in inspect.getsource(LinuxDriver.start_application_mode)
-    assert "self._must_signal_resume = True" in inspect.getsource(LinuxDriver._sigtstp_application)
+    assert "if self._must_signal_resume:" in inspect.getsource(LinuxDriver.start_application_mode)
 
 
 def test_a_line_never_ends_within_a_number() -> None:
