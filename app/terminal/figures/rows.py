@@ -1,7 +1,5 @@
 """A figure whose rows are selected and opened like those of a table."""
 
-from textual import events
-from textual.actions import SkipAction
 from textual.reactive import reactive
 
 from app.terminal.widgets.canvas import CanvasWidget
@@ -36,16 +34,3 @@ class FigureRows(LinesWidget, CanvasWidget, can_focus=True):
 
     def action_page(self, step: int) -> None:
         self.action_move(step * max(1, len(self.drawn)))
-
-    def action_go(self, row: int) -> None:
-        """Go to a row; -1 is the last. If already at the last one, pass the key on: it then goes to now."""
-        if not self.choose(row % max(1, self.count)) and row:
-            raise SkipAction
-
-    def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
-        event.stop()
-        self.action_move(-1)
-
-    def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
-        event.stop()
-        self.action_move(1)

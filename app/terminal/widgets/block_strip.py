@@ -3,7 +3,6 @@
 from dataclasses import dataclass
 from typing import Any, Final
 
-from textual import events
 from textual.actions import SkipAction
 from textual.content import Content
 from textual.message import Message
@@ -16,6 +15,7 @@ from app.terminal.widgets.block_painter import NEXT, StripPainter, Viewpoint
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.wheel import Notch
 
 LEAP: Final = 10
 """Blocks that an arrow with shift passes."""
@@ -176,15 +176,8 @@ class BlockStrip(CanvasWidget, can_focus=True):
         elif self.selected is not None:
             self.post_message(self.Opened())
 
-    def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
-        """Go back along the chain."""
-        self._scroll(event, -1)
-
-    def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
-        """Go on along the chain."""
-        self._scroll(event, 1)
-
-    def _scroll(self, event: events.MouseEvent, step: int) -> None:
+    def turn_wheel(self, notch: Notch) -> bool:
+        """Go along the chain."""
         if self.can_focus:
-            event.stop()
-            self.action_move(step)
+            self.action_move(notch.direction)
+        return self.can_focus

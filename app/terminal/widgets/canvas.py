@@ -22,6 +22,7 @@ from textual.widget import Widget
 from app.base.glyphs import to_ascii
 from app.terminal.widgets.keys import Offer
 from app.terminal.widgets.pens import PEN, build_pens
+from app.terminal.widgets.wheel import Notch, on_wheel, read_notch
 
 _FINGER: Final = ((0, 0), (0, -1), (0, 1), (-1, 0), (1, 0), (-2, 0), (2, 0))
 """The cells that a finger can mean, relative to the one it touches."""
@@ -194,6 +195,16 @@ class PaintedWidget(Widget):
 
     def on_leave(self) -> None:
         self.hovered = None
+
+    def turn_wheel(self, notch: Notch) -> bool:
+        """Show what is hidden in that direction, and change no value. Return False to leave it to the container."""
+        return False
+
+    @on_wheel
+    def _take_wheel(self, event: events.MouseEvent) -> None:
+        if self.turn_wheel(read_notch(event)):
+            event.stop()
+            event.prevent_default()
 
 
 class CanvasWidget(PaintedWidget):

@@ -15,7 +15,7 @@ from app.base.models import NamedValue
 from app.base.text import abridge, clean, clip, fit
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
-from app.terminal.widgets.lines import LinesWidget, get_first_line
+from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.run_memory import OfRun
 
 _MAX_LABEL_CELLS: Final = 14
@@ -64,8 +64,7 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
         label = _measure_label_cells(self.fields)
         rows = _list_rows(self.fields, cells=measure_value_cells(self.fields, canvas.width), height=canvas.height)
         chosen = [y for y, (index, _) in enumerate(rows) if index == self.cursor]
-        for y in reversed(chosen):
-            self.first_line = get_first_line(self.first_line, y, len(rows), canvas.height)
+        self.place_view(len(rows), canvas.height, *chosen)
         for y, (index, field) in enumerate(rows[self.first_line : self.first_line + canvas.height]):
             self._draw_field(canvas, y, field, label)
             canvas.paint(0, y, canvas.width, self.cursor_pen if index == self.cursor else None, index)

@@ -4,25 +4,26 @@ A selection is an item, not a row. Until the user chooses one, the cursor keeps 
 item of a list that grows at the top. From then on, it stays with the item.
 """
 
+from textual.actions import SkipAction
 from textual.reactive import reactive
 
-from app.terminal.widgets.canvas import PaintedWidget
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.scrolled import ScrolledWidget
 from app.terminal.widgets.selection import REACH, Selection, build_selection, find_row
 
 
-class LinesWidget(PaintedWidget):
+class LinesWidget(ScrolledWidget):
     """A list of lines with a cursor. One that changes implements ``get_key``, and then calls ``follow_selection``."""
 
     cursor: OfRun[reactive[int]] = reactive(0)
-    first_line: OfRun[int] = 0
-    """The first line in view."""
     selection: OfRun[Selection | None] = None
     """The chosen item, if there is one."""
     _pinned: OfRun[Selection | None] = None
     """What was under the cursor when the open menu named it."""
     _is_lent: OfRun[bool] = False
     """Whether the selection lasts only as long as that menu."""
+    _top: OfRun[Selection | None] = None
+    """The item to which the wheel has scrolled."""
 
     @property
     def count(self) -> int:
@@ -34,9 +35,14 @@ class LinesWidget(PaintedWidget):
         return index
 
     @property
+    def is_ranked(self) -> bool:
+        """Whether the order can change with each update."""
+        return False
+
+    @property
     def reach(self) -> int:
         """How far the chosen item is sought."""
-        return REACH
+        return self.count if self.is_ranked else REACH
 
     @property
     def selected_key(self) -> object:
@@ -60,10 +66,21 @@ class LinesWidget(PaintedWidget):
         has_moved = index != self.cursor
         self._select(index)
         self._is_lent = False
+        if has_moved:
+            self.follow_cursor()
         return has_moved
 
     def action_move(self, step: int) -> None:
         self.choose(self.cursor + step)
+        self.follow_cursor()
+
+    def action_go(self, row: int) -> None:
+        """Go to a row; -1 is the last. If already at the last one, pass the key on: it then goes to now."""
+        was_scrolled = self.is_scrolled
+        has_moved = self.choose(row % max(1, self.count))
+        self.follow_cursor()
+        if row and not (has_moved or was_scrolled):
+            raise SkipAction
 
     def action_open(self) -> None:
         """Open the selected item, which counts as choosing it."""
@@ -79,6 +96,7 @@ class LinesWidget(PaintedWidget):
         """Put the cursor on a row without choosing its item, as for a list about something else."""
         self.selection = None
         self.cursor = row
+        self.follow_cursor()
 
     def restore(self, selection: Selection | None) -> None:
         """Choose the item of an earlier selection again."""
@@ -96,15 +114,35 @@ class LinesWidget(PaintedWidget):
         former = self.cursor
         if self.selection is None or not self.count:
             self.cursor = max(0, min(former, self.count - 1))
-            return
-        self._select(find_row(self.selection, self.count, self.get_key, self.reach))
-        if self.cursor != former:
+        else:
+            self._select(find_row(self.selection, self.count, self.get_key, self.reach))
+        if self.is_scrolled:
+            self._follow_top()
+        elif self.selection is not None and self.count and self.cursor != former:
             self.keep_view(former)
+
+    def hold_view(self) -> None:
+        super().hold_view()
+        self._note_top()
+
+    def _note_top(self) -> None:
+        """At the top of the list, new lines come into view. In a ranking, the view stays on its ranks."""
+        is_on_item = 0 < self.first_line < self.count and not self.is_ranked
+        self._top = build_selection(self.first_line, self.count, self.get_key) if is_on_item else None
+
+    def _follow_top(self) -> None:
+        if self._top is not None and self.count:
+            self.shift_view(find_row(self._top, self.count, self.get_key, self.reach) - self._top.row)
+        self._note_top()
+
+    def shift_view(self, step: int) -> None:
+        """Move the view with its lines, before they are drawn in their new places."""
+        self.first_line = max(0, self.first_line + step)
 
     def keep_view(self, former_cursor: int) -> None:
         """Move the view with the chosen item. At the top of the list, new lines come into view instead."""
         if self.first_line:
-            self.first_line = max(0, self.first_line + self.cursor - former_cursor)
+            self.shift_view(self.cursor - former_cursor)
 
     # Menus -----------------------------------------------------------------------------------------------------------
 
@@ -119,10 +157,11 @@ class LinesWidget(PaintedWidget):
         """Let the cursor go on as it did before the menu."""
         pinned = self._pinned
         self._pinned = None
-        if pinned is not None and self._is_lent:
-            self.forget_selection(max(0, min(pinned.row, self.count - 1)))
-
-
-def get_first_line(first: int, cursor: int, count: int, rows: int) -> int:
-    """Return the first visible line, scrolling as little as possible to keep the cursor in view."""
-    return max(0, min(first, cursor, count - rows), cursor - rows + 1)
+        if pinned is None or not self._is_lent:
+            return
+        row = max(0, min(pinned.row, self.count - 1))
+        if self.is_scrolled:
+            self.selection = None
+            self.cursor = row
+        else:
+            self.forget_selection(row)

@@ -8,7 +8,7 @@ from app.base.models import Milestone, NamedValue
 from app.base.text import abridge, clean, clip, cut
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
-from app.terminal.widgets.lines import LinesWidget, get_first_line
+from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.run_memory import OfRun
 
 LABEL_CELLS: Final = 10
@@ -50,7 +50,7 @@ class NodePanel(LinesWidget, CanvasWidget, can_focus=True):
         if not self.events:
             canvas.put(1, y, "nothing yet", "muted")
         room = max(0, canvas.height - y)
-        self.first_line = first = get_first_line(self.first_line, self.cursor, self.count, room)
+        first = self.place_view(self.count, room, self.cursor)
         for index, event in enumerate(self.events[first : first + room], first):
             self._draw_event(canvas, y + index - first, event)
             pen = "cursor" if self.has_focus and index == self.cursor else None

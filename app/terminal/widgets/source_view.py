@@ -8,7 +8,6 @@ from types import MappingProxyType
 from typing import ClassVar, Final
 
 from rich.cells import cell_len
-from textual import events
 from textual.geometry import Size
 from textual.reactive import reactive
 from textual.scroll_view import ScrollView
@@ -18,6 +17,7 @@ from app.base.syntax import MAX_LINE_CELLS, Language, detect_language, find_text
 from app.base.text import clip
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.wheel import Notch
 
 _TAB: Final = "    "
 
@@ -102,19 +102,11 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
         step = direction * max(8, self.size.width // 2)
         self.shift = max(0, min(self.shift + step, min(longest, MAX_LINE_CELLS) - 8))
 
-    def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
-        """Scroll right if shift is pressed."""
-        self._scroll_aside(event, 1)
-
-    def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
-        """Scroll left if shift is pressed."""
-        self._scroll_aside(event, -1)
-
-    def _scroll_aside(self, event: events.MouseEvent, direction: int) -> None:
-        if event.shift:
-            event.prevent_default()
-            event.stop()
-            self.action_shift(direction)
+    def turn_wheel(self, notch: Notch) -> bool:
+        """Scroll long lines sideways. Textual scrolls the rows."""
+        if notch.is_sideways:
+            self.action_shift(notch.direction)
+        return notch.is_sideways
 
     def draw(self, canvas: Canvas) -> None:
         """Draw the visible lines."""

@@ -42,10 +42,10 @@ class Timeline(LinesWidget, CanvasWidget, can_focus=True):
         return self.events[index].key
 
     def draw(self, canvas: Canvas) -> None:
-        """Draw the events around the selected one, with two rows each if there is room."""
+        """Draw the events in view, with two rows each if there is room."""
         step = 2 if 2 * self.count - 1 <= canvas.height else 1
         rows = max(1, -(-canvas.height // step))
-        first = max(0, min(self.cursor - rows // 2, self.count - rows))
+        first = self.place_view(self.count, rows, self.cursor)
         for y, index in zip(range(0, canvas.height, step), range(first, self.count), strict=False):
             self._draw_event(canvas, y, index)
             if step == 2 and index + 1 < self.count:

@@ -6,7 +6,6 @@ from functools import lru_cache
 from typing import Any
 
 from textual import events
-from textual.actions import SkipAction
 from textual.geometry import Region, Size
 from textual.message import Message
 from textual.reactive import reactive
@@ -18,8 +17,9 @@ from app.base.models import Cell, Column, Table
 from app.base.text import clean, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas
 from app.terminal.widgets.keys import bind, find_offer
-from app.terminal.widgets.lines import LinesWidget, get_first_line
+from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.scrolled import get_first_line
 from app.terminal.widgets.selection import GetKey
 
 Row = Sequence[Cell | str]
@@ -99,8 +99,25 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         return index if self._get_key is None else self._get_key(index)
 
     @property
-    def reach(self) -> int:
-        return self.count if self.model.is_ranked else super().reach
+    def is_ranked(self) -> bool:
+        return self.model.is_ranked
+
+    def watch_scroll_y(self, old_value: float, new_value: float) -> None:
+        """Textual keeps the position, which its scrollbar changes too."""
+        super().watch_scroll_y(old_value, new_value)
+        self.first_line = round(new_value)
+
+    def scroll_rows(self, step: int) -> bool:
+        former = self.scroll_offset.y
+        self.shift_view(step)
+        return self.scroll_offset.y != former
+
+    def shift_view(self, step: int) -> None:
+        self._scroll_to_row(self.scroll_offset.y + step)
+
+    def follow_cursor(self) -> None:
+        super().follow_cursor()
+        self._scroll_to_cursor()
 
     def keep_view(self, former_cursor: int) -> None:
         """Scroll with the chosen row. Keep it in view, unless the user has scrolled away from it."""
@@ -110,10 +127,6 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         if former_top <= former_cursor < former_top + page:
             top = get_first_line(top, self.cursor, self.count, page)
         self._scroll_to_row(top)
-
-    def forget_selection(self, row: int = 0) -> None:
-        super().forget_selection(row)
-        self._scroll_to_cursor()
 
     def refresh_row(self, index: int | None) -> None:
         """Repaint a row if it is visible."""
@@ -171,7 +184,6 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         """Move the cursor, scroll to it, and post a message."""
         if not super().choose(entity):
             return False
-        self._scroll_to_cursor()
         return self.post_message(self.RowChosen(self, self.cursor))
 
     def choose_quietly(self, row: int) -> None:
@@ -192,12 +204,7 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
 
     def action_page(self, step: int) -> None:
         """Move by a page."""
-        self.choose(self.cursor + step * self._get_page())
-
-    def action_go(self, row: int) -> None:
-        """Go to a row; -1 is the last. If already at the last one, pass the key on: it then goes to now."""
-        if not self.choose(row % max(1, self.count)) and row:
-            raise SkipAction
+        self.action_move(step * self._get_page())
 
     def post_opened(self) -> None:
         self.post_message(self.RowOpened(self, self.cursor))

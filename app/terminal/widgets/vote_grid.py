@@ -14,14 +14,15 @@ from app.base.models import Grid, GridCell, GridRow
 from app.base.text import clean, clip, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
-from app.terminal.widgets.lines import get_first_line
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.scrolled import ScrolledWidget
+from app.terminal.widgets.wheel import Notch
 
 MAX_LABEL_CELLS: Final = 16
 _JOINED: Final = "\xa0"
 
 
-class VoteGrid(CanvasWidget, can_focus=True):
+class VoteGrid(ScrolledWidget, CanvasWidget, can_focus=True):
     """What each node did, one action per cell."""
 
     BINDINGS = [
@@ -36,14 +37,16 @@ class VoteGrid(CanvasWidget, can_focus=True):
     column: OfRun[reactive[int]] = reactive(0)
     has_title = False
     """Whether the first row says what the grid shows, because its frame doesn't."""
-    _top = _left = 0
+    _left = 0
+    _last_left = 0
+    """The first column in view when the last one is."""
 
     def show(self, grid: Grid) -> None:
         """Update the grid. The cursor keeps its position, clamped to the new size."""
         if grid.is_newest_last and not (self.grid.rows and self.grid.is_newest_last):
             self.column = len(grid.rows[0].cells) - 1 if grid.rows else 0
         self.grid = grid
-        self.choose((self.row, self.column))
+        self._put_cursor(self.row, self.column)
 
     def get_chosen(self) -> GridCell | None:
         """Return the cell under the cursor."""
@@ -64,8 +67,8 @@ class VoteGrid(CanvasWidget, can_focus=True):
             canvas.put(1, 0, clip(grid.title, canvas.width - 2), "strong")
         legend = self._wrap_legend(canvas.width - 2, canvas.height - first_y - 1)
         height = max(1, canvas.height - first_y - len(legend))
-        self._top = get_first_line(self._top, self.row, len(grid.rows), height)
-        visible = grid.rows[self._top : self._top + height]
+        top = self.place_view(len(grid.rows), height, self.row)
+        visible = grid.rows[top : top + height]
         label = min(MAX_LABEL_CELLS, max(cell_len(row.label) for row in visible))
         widths = self._compute_widths(visible)
         self._scroll_columns(widths, canvas.width - label - 3)
@@ -78,13 +81,13 @@ class VoteGrid(CanvasWidget, can_focus=True):
                 cells=[GridCell(text, "muted") for text in grid.columns],
                 row=None,
             )
-        for y, index in enumerate(range(self._top, min(self._top + height, len(grid.rows))), start=first_y):
+        for y, index in enumerate(range(top, min(top + height, len(grid.rows))), start=first_y):
             row = grid.rows[index]
             canvas.put(1, y, fit(clip(row.label, label), label), "strong" if row.is_current else "muted")
             self._draw_cells(canvas, y, x=label + 3, widths=widths, cells=list(row.cells), row=index)
-        if self._top:
+        if top:
             canvas.put(0, first_y, "↑", "muted")
-        if self._top + height < len(grid.rows):
+        if top + height < len(grid.rows):
             canvas.put(0, first_y + height - 1, "↓", "muted")
         for number, line in enumerate(legend):
             canvas.put(1, canvas.height - len(legend) + number, line, "muted")
@@ -107,9 +110,22 @@ class VoteGrid(CanvasWidget, can_focus=True):
         return [cut(line.replace(_JOINED, " "), width) for line in lines[:count]]
 
     def _scroll_columns(self, widths: list[int], room: int) -> None:
-        self._left = min(self._left, self.column)
-        while self._left < self.column and sum(width + 1 for width in widths[self._left : self.column + 1]) > room:
-            self._left += 1
+        self._last_left = _find_left(widths, len(widths) - 1, room)
+        if self.is_scrolled:
+            self._left = min(self._left, self._last_left)
+        else:
+            self._left = max(min(self._left, self.column), _find_left(widths, self.column, room))
+
+    def turn_wheel(self, notch: Notch) -> bool:
+        """Scroll the rows, or the columns if all rows are in view."""
+        if self.hidden_rows and not notch.is_sideways:
+            return super().turn_wheel(notch)
+        left = max(0, min(self._left + notch.direction, self._last_left))
+        if left == self._left:
+            return False
+        self._left = left
+        self.hold_view()
+        return True
 
     def _draw_cells(
         self, canvas: Canvas, y: int, x: int, widths: list[int], cells: list[GridCell], row: int | None
@@ -129,10 +145,14 @@ class VoteGrid(CanvasWidget, can_focus=True):
     def choose(self, entity: tuple[int, int]) -> bool:
         """Select a cell, clamped to the grid. Return whether the selection changed."""
         before = (self.row, self.column)
-        rows = self.grid.rows
-        self.row = max(0, min(entity[0], len(rows) - 1))
-        self.column = max(0, min(entity[1], len(rows[self.row].cells) - 1 if rows else 0))
+        self._put_cursor(*entity)
+        self.follow_cursor()
         return (self.row, self.column) != before
+
+    def _put_cursor(self, row: int, column: int) -> None:
+        rows = self.grid.rows
+        self.row = max(0, min(row, len(rows) - 1))
+        self.column = max(0, min(column, len(rows[self.row].cells) - 1 if rows else 0))
 
     def action_move(self, down: int, right: int) -> None:
         """Select a neighbouring cell. At the edge, pass the key on."""
@@ -142,3 +162,11 @@ class VoteGrid(CanvasWidget, can_focus=True):
     def action_open(self) -> None:
         if self.get_chosen() is not None:
             self.post_message(self.Opened())
+
+
+def _find_left(widths: list[int], column: int, room: int) -> int:
+    """Return the first column from which another one is still in view."""
+    left = 0
+    while left < column and sum(width + 1 for width in widths[left : column + 1]) > room:
+        left += 1
+    return left

@@ -22,12 +22,13 @@ from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.prose import PROSE_CELLS
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.scrolled import ScrolledWidget
 from app.views.contracts.reader import Chart, Story
 
 MAX_CELLS: Final = 200
 
 
-class Drawing(CanvasWidget, can_focus=True):
+class Drawing(ScrolledWidget, CanvasWidget, can_focus=True):
     """A text drawing."""
 
     BINDINGS = [
@@ -38,39 +39,31 @@ class Drawing(CanvasWidget, can_focus=True):
     ]
     lines: reactive[tuple[Line, ...]] = reactive(())
     is_centred: reactive[bool] = reactive(False)
-    _top = 0
 
     def show(self, lines: tuple[Line, ...]) -> None:
         """Update the drawing and keep the scroll position."""
         self.lines = lines
 
     def draw(self, canvas: Canvas) -> None:
-        self._top = max(0, min(self._top, len(self.lines) - canvas.height))
+        first = self.place_view(len(self.lines), canvas.height)
         left = 1
         top = 0
         if self.is_centred:
             width = max((len("".join(text for text, _ in line).rstrip()) for line in self.lines), default=0)
             left = max(left, (canvas.width - width) // 2)
             top = max(top, (canvas.height - len(self.lines)) // 2)
-        for y, line in enumerate(self.lines[self._top : self._top + canvas.height], top):
+        for y, line in enumerate(self.lines[first : first + canvas.height], top):
             x = left
             for text, tone in line:
                 x = canvas.put(x, y, clean(text, MAX_CELLS), tone)
-        if self._top:
+        if first:
             canvas.put(canvas.width - 1, 0, "↑", "accent")
-        if self._top + canvas.height < len(self.lines):
+        if first + canvas.height < len(self.lines):
             canvas.put(canvas.width - 1, canvas.height - 1, "↓", "accent")
 
     def action_scroll_lines(self, step: int) -> None:
-        """Scroll. ``draw`` clamps the position."""
-        self._top += step
-        self.refresh()
-
-    def on_mouse_scroll_down(self) -> None:
-        self.action_scroll_lines(3)
-
-    def on_mouse_scroll_up(self) -> None:
-        self.action_scroll_lines(-3)
+        if self.scroll_rows(step):
+            self.hold_view()
 
 
 MAX_CHARTS: Final = 2

@@ -15,6 +15,7 @@ from app.terminal.figures.layout import paint_figure
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.lines import LinesWidget
+from app.terminal.widgets.wheel import Notch
 
 LEAF_CELLS: Final = 8
 """A mark and four digits, with room for the cursor and a gap."""
@@ -50,15 +51,25 @@ class MerkleTree(LinesWidget, CanvasWidget, can_focus=True):
         if not self.count:
             canvas.put(1, 0, "No transactions, so no tree", "muted")
             return
-        size = 1
-        while size < self.count and min(2 * size, self.count) * LEAF_CELLS <= canvas.width:
-            size *= 2
+        size = self._count_fitting(canvas.width)
         first = self.cursor // size * size
         window = range(first, min(first + size, self.count))
         cursor = identify_leaf(self.cursor) if self.has_focus else ""
         paint_figure(canvas, build_path_figure(self.levels, self.cursor, window), cursor)
         if len(window) < self.count:
             canvas.put(0, 0, f"leaves {first + 1}–{window.stop} of {self.count}", "muted")
+
+    def _count_fitting(self, width: int) -> int:
+        size = 1
+        while size < self.count and min(2 * size, self.count) * LEAF_CELLS <= width:
+            size *= 2
+        return size
+
+    def turn_wheel(self, notch: Notch) -> bool:
+        """Go to the next group of leaves. The cursor comes along, since the tree is drawn around its path."""
+        size = self._count_fitting(self.canvas.width)
+        first = (self.cursor // size + notch.direction) * size
+        return 0 <= first < self.count and self.choose(self.cursor + notch.direction * size)
 
     def get_entity(self, x: int, y: int) -> int | None:
         """Return the leaf in a cell."""

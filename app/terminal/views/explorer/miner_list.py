@@ -8,7 +8,7 @@ from app.base.glyphs import BLOCK
 from app.base.text import clean, cut, fit
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
-from app.terminal.widgets.lines import LinesWidget, get_first_line
+from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.run_memory import OfRun
 from app.views.explorer.mining import MinerRow, Race
 
@@ -71,8 +71,8 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
         return self.race.miners[index]
 
     @property
-    def reach(self) -> int:
-        return self.count  # the miners are ranked anew for each update
+    def is_ranked(self) -> bool:
+        return True
 
     def build_selected(self) -> MinerRow | None:
         """Return the row under the cursor."""
@@ -84,7 +84,7 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
             return
         winners = max(1, canvas.height // ROWS_PER_WINNER)
         rows = max(1, min(self.count, canvas.height - HEAD_ROWS - 1 - winners))
-        self.first_line = get_first_line(self.first_line, self.cursor, self.count, rows)
+        self.place_view(self.count, rows, self.cursor)
         _draw_cells(canvas, 0, TITLES, "muted")
         _draw_cells(canvas, 1, Cells("target", nonce="at most", digits=f"{race.next.target:064x}"), "strong", "zeros")
         if not self.count:

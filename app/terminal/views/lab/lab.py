@@ -41,6 +41,7 @@ from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.terminal.widgets.run_memory import LASTING, OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
+from app.terminal.widgets.wheel import on_wheel, read_notch
 from app.terminal.widgets.workers import start_worker
 from app.views.lab import scoreboard as present
 from app.views.lab.captions import describe_comparison
@@ -338,6 +339,14 @@ class LabView(Panels, View):
         """Scroll through the protocols in a small window."""
         if self._scores:
             self._first = (self._first + step) % self._count_positions()
+            self._show_board()
+
+    @on_wheel
+    def _scroll_protocols(self, event: events.MouseEvent) -> None:
+        """Take the notches that the board has no more rows for, and those that go sideways."""
+        first = self._first + read_notch(event).direction
+        if self._board.region.contains_point(event.screen_offset) and 0 <= first < self._count_positions():
+            self._first = first
             self._show_board()
 
     def action_panel(self) -> None:

@@ -25,6 +25,7 @@ class BidQueue(FigureRows):
     _holders: OfRun[Holders]
     _middle = 0
     """The position around which rows are shown. It stays while the cursor moves among them."""
+    _rows = 1
 
     @property
     def count(self) -> int:
@@ -41,8 +42,8 @@ class BidQueue(FigureRows):
         self.follow_selection()
         if self.selection is None:
             edge = max(0, bids.taken - 1) if bids.taken < self.count else 0
-            self._middle = max(bids.mine, default=edge)
-            self.set_reactive(FigureRows.cursor, self._middle)
+            self.set_reactive(FigureRows.cursor, max(bids.mine, default=edge))
+            self._middle = self._middle if self.is_scrolled else self.cursor
         self.redraw()
 
     def get_key(self, index: int) -> Hash:
@@ -50,8 +51,23 @@ class BidQueue(FigureRows):
         return self.bids.ranked[index].id
 
     @property
-    def reach(self) -> int:
-        return self.count  # the bids are ranked anew for each update
+    def is_ranked(self) -> bool:
+        return True
+
+    def scroll_rows(self, step: int) -> bool:
+        """Move the middle until other bids come into view. Near the ends of both groups, that takes several steps."""
+        if self.bids is None:
+            return False
+        shown = set(self.drawn.values())
+        last = self.count - 1
+        middle = min(self._middle, last)
+        while len(shown) < self.count and middle != (last if step > 0 else 0):
+            middle = max(0, min(middle + step, last))
+            _, positions = build_queue(self.bids, self._holders, self._rows, self.cursor, middle)
+            if set(positions) != shown:
+                self._middle = middle
+                return True
+        return False
 
     def keep_view(self, former_cursor: int) -> None:
         """Move the rows in view with the chosen bid."""
@@ -61,10 +77,10 @@ class BidQueue(FigureRows):
         if self.bids is None:
             return
         height = paint_foot(canvas, self.bids.sentence, (), None, "")
-        if self.cursor not in self.drawn.values():
+        if not self.is_scrolled and self.cursor not in self.drawn.values():
             self._middle = self.cursor
-        rows = max(1, height - OTHER_ROWS)
-        figure, positions = build_queue(self.bids, self._holders, rows, self.cursor, self._middle)
+        self._rows = max(1, height - OTHER_ROWS)
+        figure, positions = build_queue(self.bids, self._holders, self._rows, self.cursor, self._middle)
         paint_figures(canvas, [figure], height, "")
         top, below, lines = queue.arrange(figure, canvas.width, height)
         last = max((y for _, y in lines), default=top)

@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from rich.cells import cell_len
-from textual import events
 from textual.message import Message
 
 from app.base.commands import name_key
@@ -13,6 +12,7 @@ from app.base.text import clean, clip, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import Offer, bind
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.wheel import Notch
 from app.views.network.diagram.layout import Picture, Role, Stroke, Style, count_rows, lay_out, order_lanes
 from app.views.network.diagram.stepper import Stepper
 from app.views.network.diagram.waves import Wave, build_waves, is_action
@@ -131,13 +131,10 @@ class DiagramView(CanvasWidget, can_focus=True):
         self.post_message(self.Moved())
         return True
 
-    def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
-        event.stop()
-        self.action_step(-1)
-
-    def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
-        event.stop()
-        self.action_step(1)
+    def turn_wheel(self, notch: Notch) -> bool:
+        """Go along the steps."""
+        self.action_step(notch.direction)
+        return True
 
     # The whole -------------------------------------------------------------------------------------------------------
 

@@ -12,7 +12,6 @@ from app.terminal.figures.sheet import Sheet
 from app.terminal.figures.wallet import paint_assets, paint_row
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import find_offer
-from app.terminal.widgets.lines import get_first_line
 from app.terminal.widgets.run_memory import OfRun
 
 STILL: Final = WalletFigure(sentence="", title="", assets=())
@@ -50,7 +49,7 @@ class PaymentRows(FigureRows):
         self.redraw()
 
     def draw(self, canvas: Canvas) -> None:
-        self.first_line = first = get_first_line(self.first_line, self.cursor, self.count, canvas.height)
+        first = self.place_view(self.count, canvas.height, self.cursor)
         end = min(self.count, first + canvas.height)
         self.drawn = dict(enumerate(range(first, end)))
         sheet = Sheet(canvas, STILL)
