@@ -82,6 +82,8 @@ class FigureView(CanvasWidget):
         self._repeats = 0
         self._held: Control | None = None
         """What the mouse is down on."""
+        self._answer: tuple[str, object] | None = None
+        """The id of the final answer that the mouse is down on, and what it stood for then."""
         self._scale: dict[Offset, int] = {}
         """The values of its cells when the mouse went down, since the part may move away from under it."""
         self._repeater: Timer | None = None
@@ -302,12 +304,11 @@ class FigureView(CanvasWidget):
     # The mouse --------------------------------------------------------------------------------------------------------
 
     def on_mouse_down(self, event: events.MouseDown) -> None:
-        """Pick a part, or take hold of it."""
-        self.canvas.entities = self.map_spots().entities
-        spot = self.get_entity_at(event)
-        if spot is None or spot.control not in self.list_stops():
-            return
+        """Pick a part, or take hold of it. A final answer waits for the release."""
         self._let_go()
+        spot = self._find_spot(event)
+        if spot is None:
+            return
         self._digits = ""
         cells = self.canvas.entities.items()
         self._scale = {
@@ -318,11 +319,23 @@ class FigureView(CanvasWidget):
         if isinstance(control, Drag):
             self.capture_mouse()
             self.post_message(self.Touched(control.id, str(control.value if spot.value is None else spot.value)))
+        elif spot.control == COMMIT or (isinstance(control, Pick) and control.commits):
+            self.capture_mouse()
+            self._answer = self._read_answer(spot.control)
         elif not isinstance(control, Type):
             self.action_enter()
         if isinstance(control, Pick) and control.repeats:
             self.capture_mouse()
             self._repeater = self.set_timer(HOLD_AFTER_S, self._repeat)
+
+    def _find_spot(self, event: events.MouseEvent) -> Any:
+        """Return the spot under the mouse, if its control can be used."""
+        self.canvas.entities = self.map_spots().entities
+        spot = self.get_entity_at(event)
+        return spot if spot is not None and spot.control in self.list_stops() else None
+
+    def _read_answer(self, control_id: str) -> tuple[str, object]:
+        return control_id, self._controls.get(control_id, self.button)
 
     def _repeat(self) -> None:
         held = self._controls.get(self._held.id) if self._held else None
@@ -340,13 +353,19 @@ class FigureView(CanvasWidget):
         nearest = min(self._scale, key=lambda cell: (abs(cell[axis] - pointer[axis]), cell.get_distance_to(pointer)))
         self.post_message(self.Touched(held.id, str(self._scale[nearest])))
 
-    def on_mouse_up(self) -> None:
-        """End a drag, or the holding of a part."""
+    def on_mouse_up(self, event: events.MouseUp) -> None:
+        """End a drag, or the holding of a part. Give an answer that the mouse is still on."""
+        answer = self._answer
         self._let_go()
+        spot = None if answer is None else self._find_spot(event)
+        if spot is not None and self._read_answer(spot.control) == answer:
+            self.move_to(spot.control)
+            self.action_enter()
 
     def _let_go(self) -> None:
-        if self._held is not None:
+        if self._held is not None or self._answer is not None:
             self._held = None
+            self._answer = None
             self.release_mouse()
         if self._repeater is not None:
             self._repeater.stop()
