@@ -17,7 +17,6 @@ from app.base.entities import Entity
 from app.base.models import Explanation
 from app.terminal.main_screen import MainScreen
 from app.terminal.obstacles import OBSTACLES, Situation
-from app.terminal.shell.aim import Aim
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.keys_in_force import list_nodes
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -147,12 +146,8 @@ class NavigableProgram(WalletProgram):
         elif self.session is not None and (menu := build(self)).group:
             searches = () if self.screen.is_modal else (partial(list_offers, self), partial(read_fault, self))
             screen = MenuScreen(menu, pointer, group, *searches)
-            screen.when_closed = partial(self.input_queue.call_at_rest, partial(self._end_aim, take_aim(self)))
+            screen.when_closed = partial(self.input_queue.call_at_rest, partial(self.release_aim, take_aim(self)))
             self.push_screen(screen, self._run_entry)
-
-    def _end_aim(self, aim: Aim | None) -> None:
-        if self.aim is aim:  # otherwise, the entry has opened another menu
-            self.release_aim()
 
     def choose_entry(self, title: str) -> None:
         """Do what an entry of the menu does."""

@@ -171,11 +171,12 @@ class Program(BaseApp):
         aim = self.aim
         return aim if aim is not None and aim.stage is stage and aim.world is self.world else None
 
-    def release_aim(self) -> None:
-        """Let the selection follow the run again."""
-        for lines in () if self.aim is None else self.aim.lists:
-            lines.unpin()
-        self.aim = None
+    def release_aim(self, aim: Aim | None) -> None:
+        """Let the selection follow the run again, unless another menu has been opened since."""
+        if aim is not None and aim is self.aim:
+            self.aim = None
+            for lines in aim.lists:
+                lines.unpin()
 
     def choose_entry(self, title: str) -> None:
         """Do what an entry of the menu does."""

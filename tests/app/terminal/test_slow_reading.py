@@ -3,6 +3,7 @@
 import pytest
 from textual.widgets import Input
 
+from app.terminal.kept_pages import prepare_pages
 from app.terminal.shell.menu import MenuScreen
 from app.terminal.views.contracts.desk import ABSENT
 from app.terminal.views.explorer.tampering import TamperPage
@@ -80,6 +81,14 @@ async def test_the_cursor_follows_the_newest_row_again_after_a_menu(tmp_path):
         await player.press("f10")
         await player.home_again()
         assert player.wallet.history.cursor == 0
+
+
+async def test_preparing_other_pages_leaves_the_menu_its_item(tmp_path):
+    async with play_with_coins(tmp_path) as player:
+        await open_menu(player, "Label")
+        prepare_pages(player.app)
+        await receive(player)
+        assert player.wallet.history.cursor == 1
 
 
 async def test_a_menu_labels_a_payment_that_has_left_the_search(tmp_path):

@@ -113,7 +113,7 @@ class EntityPage(PageScreen):
 
     def _begin(self, entity: Entity) -> None:
         self._entity = entity
-        self.app.release_aim()  # it was about the former entity
+        self.app.release_aim(self.aim)  # it was about the former entity
         self.pace.reset()
         if not self.is_ready:
             return

@@ -113,7 +113,7 @@ class NodePage(Choosing, RunScreen):
             self.show_body(self.app.run_shown)
 
     def _forget_selections(self) -> None:
-        self.app.release_aim()
+        self.app.release_aim(self.aim)
         for lines in self.query(LinesWidget):
             lines.forget_selection()
 
