@@ -431,6 +431,16 @@ class Grid(NamedTuple):
     empty: str = "Nothing to show yet"
     is_newest_last: bool = False
     """Whether the last column is the newest, which is then selected first."""
+    row_names: Sequence[int | str] = ()
+    """What tells the rows from each other, if they can move."""
+
+    def get_row_key(self, index: int) -> object:
+        return self.row_names[index] if self.row_names else index
+
+    def get_cell_key(self, row: int, column: int) -> object:
+        """Return what tells a cell from the others in its row: its heading, or else its entity, or else its place."""
+        heading = self.columns[column] if column < len(self.columns) else ""
+        return heading or self.rows[row].cells[column].entity or column
 
 
 class Marked(NamedTuple):

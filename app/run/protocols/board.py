@@ -116,7 +116,6 @@ class Board:
         """For each side, a few words that only this protocol has, such as its leader."""
         self.member_nodes: Sequence[int] = ()
         self.members: Sequence[Member] = ()
-        self._row_names: Sequence[int | str] = ()
 
     # What the viewer knows --------------------------------------------------------------------------------------------
 
@@ -306,7 +305,6 @@ class Board:
 
         rows = _Rows(len(names), build_row)
         self.grid_rule = rule
-        self._row_names = names
         self.grid = Grid(
             title=title,
             columns=tuple(headings),
@@ -314,6 +312,7 @@ class Board:
             legend=legend,
             empty=empty,
             is_newest_last=is_newest_last,
+            row_names=names,
         )
 
     def get_entity(self, row: int, column: int) -> Entity | None:
@@ -321,7 +320,7 @@ class Board:
         rows = self.grid.rows
         if row >= len(rows) or column >= len(rows[row].cells):
             return None
-        name = self._row_names[row]
+        name = self.grid.row_names[row]
         return rows[row].cells[column].entity or (Entity("node", name) if isinstance(name, int) else None)
 
 

@@ -1,9 +1,10 @@
 """A grid with selectable cells, for votes by validator and round, attestations by slot, or blocks by signer.
 
-The cursor keeps its position while the content changes.
+Once a cell is chosen, the cursor stays with the name of its row and the heading of its column.
 """
 
 from collections.abc import Sequence
+from functools import partial
 from typing import Final
 
 from rich.cells import cell_len
@@ -16,6 +17,7 @@ from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.scrolled import ScrolledWidget
+from app.terminal.widgets.selection import Selection, build_selection, find_row
 from app.terminal.widgets.wheel import Notch
 
 MAX_LABEL_CELLS: Final = 16
@@ -37,16 +39,23 @@ class VoteGrid(ScrolledWidget, CanvasWidget, can_focus=True):
     column: OfRun[reactive[int]] = reactive(0)
     has_title = False
     """Whether the first row says what the grid shows, because its frame doesn't."""
+    _selections: OfRun[tuple[Selection, Selection] | None] = None
+    """The chosen row and column."""
     _left = 0
     _last_left = 0
     """The first column in view when the last one is."""
 
     def show(self, grid: Grid) -> None:
-        """Update the grid. The cursor keeps its position, clamped to the new size."""
+        """Update the grid. Until a cell is chosen, the cursor keeps its position."""
         if grid.is_newest_last and not (self.grid.rows and self.grid.is_newest_last):
             self.column = len(grid.rows[0].cells) - 1 if grid.rows else 0
         self.grid = grid
-        self._put_cursor(self.row, self.column)
+        if self._selections is None or not grid.rows:
+            self._put_cursor(self.row, self.column)
+            return
+        chosen_row, chosen_cell = self._selections
+        row = find_row(chosen_row, len(grid.rows), grid.get_row_key)
+        self._select(row, find_row(chosen_cell, len(grid.rows[row].cells), partial(grid.get_cell_key, row)))
 
     def get_chosen(self) -> GridCell | None:
         """Return the cell under the cursor."""
@@ -145,9 +154,20 @@ class VoteGrid(ScrolledWidget, CanvasWidget, can_focus=True):
     def choose(self, entity: tuple[int, int]) -> bool:
         """Select a cell, clamped to the grid. Return whether the selection changed."""
         before = (self.row, self.column)
-        self._put_cursor(*entity)
+        self._select(*entity)
         self.follow_cursor()
         return (self.row, self.column) != before
+
+    def _select(self, row: int, column: int) -> None:
+        self._put_cursor(row, column)
+        grid = self.grid
+        self._selections = None
+        if self.get_chosen() is not None:
+            cells = len(grid.rows[self.row].cells)
+            self._selections = (
+                build_selection(self.row, len(grid.rows), grid.get_row_key),
+                build_selection(self.column, cells, partial(grid.get_cell_key, self.row)),
+            )
 
     def _put_cursor(self, row: int, column: int) -> None:
         rows = self.grid.rows

@@ -64,3 +64,17 @@ async def test_a_click_selects_and_a_second_click_opens(stage: Any) -> None:
         assert (widget.row, widget.column) == (2, 1)
         await pilot.click(VoteGrid, offset=(12, 3))
         assert any(isinstance(message, VoteGrid.Opened) for message in app.seen)
+
+
+def build_moving_grid(names, rounds):
+    rows = [GridRow(name, tuple(GridCell(f"{name}{number}") for number in rounds)) for name in names]
+    return Grid(columns=tuple(map(str, rounds)), rows=rows, row_names=names)
+
+
+async def test_a_chosen_cell_keeps_the_cursor_while_rows_and_columns_move(stage) -> None:
+    widget = VoteGrid()
+    async with stage(widget).run_test(size=(60, 10)) as pilot:
+        widget.show(build_moving_grid("abc", range(5)))
+        await pilot.press("down", "right", "right", "right")
+        widget.show(build_moving_grid("dcab", range(2, 7)))
+        assert widget.get_chosen().text == "b3"
