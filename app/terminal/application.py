@@ -25,8 +25,9 @@ from app.terminal.entry import show_entry
 from app.terminal.first_run import FirstRun
 from app.terminal.navigation import NavigableProgram
 from app.terminal.shell.bindings import get_bindings
+from app.terminal.shell.copying import handle_copy_key
 from app.terminal.shell.garbage_collection import calm_collector
-from app.terminal.shell.keys_in_force import describe_way, find_key
+from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
@@ -297,12 +298,6 @@ class ChainroomApp(NavigableProgram):
         else:
             await self._quit(0)
 
-    def action_help_quit(self) -> None:
-        """Answer ctrl+c outside fields, where people press it to copy or to quit."""
-        key = find_key(self.screen, "thing.copy")
-        copy = f" {key} copies the selected item." if key else ""
-        self.show_notice(f"ctrl+q quits.{copy}")
-
     async def _quit(self, return_code: int) -> None:
         """Quit. If the run can't be saved, ask first, or print the error after a signal."""
         problem = ""
@@ -482,7 +477,9 @@ class ChainroomApp(NavigableProgram):
         return takes_enter(self, attempt)
 
     def _intercept(self, key: str) -> bool:
-        """Offer a key to the tour, a slide show and a lesson before the screen. Return whether it is used up."""
+        """Offer a key to copying, the tour, a slide show and a lesson first. Return whether it is used up."""
+        if handle_copy_key(self, key):
+            return True
         if self.session is not None and self.session.bookmarks:
             from app.terminal.timeline.arrival import note_arrival
 

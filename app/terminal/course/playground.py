@@ -25,13 +25,14 @@ from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.pens import get_style
 from app.terminal.widgets.plain_input import PlainInput
+from app.terminal.widgets.selecting import Selecting
 
 LABEL_CELLS = 11
 PUZZLE = "puzzle"
 """Key under which the typed texts name the step that they are for."""
 
 
-class PlaygroundScreen(Screen[None]):
+class PlaygroundScreen(Selecting, Screen[None]):
     """Small experiments: type something above, and see the result below."""
 
     DEFAULT_CSS = """

@@ -42,7 +42,7 @@ class FigureView(CanvasWidget):
     """A figure. The arrows move over it, or change the number that they are on; enter picks."""
 
     DEFAULT_CSS = "FigureView { height: 1fr; }"
-    ALLOW_SELECT = False
+    has_buttons = True
     BINDINGS = [
         bind("enter", "enter", "figure.pick", "Select this part, or press the button"),
         bind("tab", "tab(1)", "figure.next", "Next part or button"),

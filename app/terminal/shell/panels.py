@@ -124,7 +124,7 @@ class Choosing(_Base):
     """Mixin for screens and views with selectable lines."""
 
     app: "Program"
-    screen: "RunScreen"  # type: ignore[assignment]  # a screen's ``screen`` is itself
+    screen: "RunScreen"  # a screen's ``screen`` is itself
     FRAMES: ClassVar[int] = 3
     """Frames between updates of its slow parts while the run is playing."""
 
@@ -235,8 +235,10 @@ class Choosing(_Base):
         field = None if focused.has_lost_item else focused.fields[focused.cursor]
         if field is None or field.entity is not None:
             self.screen.action_copy()
+        elif text := clean_lines(field.whole or field.value):
+            copy_text(self.app, text, field.label.strip())
         else:
-            copy_text(self.app, clean_lines(field.whole or field.value), field.label.strip())
+            self.app.show_notice("This line has no value to copy.")
 
     def _open(self) -> None:
         self.open_chosen()

@@ -8,7 +8,6 @@ from textual.widgets import OptionList
 
 from app.terminal.widgets.canvas import PaintedWidget
 from app.terminal.widgets.keys import Offer
-from app.terminal.widgets.transport_bar import TransportBar
 
 RIGHT_BUTTON: Final = 3
 
@@ -24,7 +23,7 @@ def select_at(app: App[Any], cell: Offset) -> None:
         line = screen.get_style_at(*cell).meta.get("option")
         if line is not None and not widget.get_option_at_index(line).disabled:
             widget.highlighted = line
-    elif isinstance(widget, PaintedWidget) and not isinstance(widget, TransportBar):  # its items are buttons
+    elif isinstance(widget, PaintedWidget) and not widget.has_buttons:
         entity = widget.get_entity(*(cell - widget.content_region.offset))
         if entity is not None and not isinstance(entity, Offer):
-            widget.choose(entity)
+            widget.select(entity)

@@ -31,6 +31,7 @@ from app.terminal.widgets.key_hints import Hint, KeyHints
 from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.node_panel import NodePanel
 from app.terminal.widgets.phase import Phased
+from app.terminal.widgets.selecting import Selecting
 from app.terminal.widgets.transport_bar import TransportBar
 from app.terminal.widgets.workers import start_worker
 
@@ -58,7 +59,7 @@ class LessonColumn(Static):
         self.update(text)
 
 
-class RunScreen(Phased, BaseScreen):
+class RunScreen(Phased, Selecting, BaseScreen):
     """Base class for full screens: override ``compose_body``, ``show_body``, ``get_focused_entity`` and ``get_why``."""
 
     BINDINGS = get_bindings(RUN)

@@ -11,7 +11,8 @@ from app.base.models import Explanation
 from app.base.storage.accounts import WalletAccount
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.canvas import Canvas, CanvasWidget, ItemValue
+from app.terminal.widgets.selecting import SECRET
 from chain.wallet.mnemonic import check_phrase
 from chain.wallet.secret import Secret
 
@@ -49,6 +50,7 @@ def _list_stages(app: WalletProgram, account: WalletAccount, phrase: Secret[str]
 class KeyMaking(CanvasWidget):
     """Writes one value after the other. The account may be kept, so most of each secret is masked until revealed."""
 
+    DEFAULT_CLASSES = SECRET
     app: WalletProgram
     DEFAULT_CSS = "KeyMaking { height: 12; margin-top: 1; }"
 
@@ -97,12 +99,25 @@ class KeyMaking(CanvasWidget):
             for start in range(0, len(text), cells):
                 y += 1
                 line = text[: max(0, unwritten)][start : start + cells]
-                canvas.put(INDENT, y, line, "fill" if stage.is_secret else "accent")
+                pen = "fill" if stage.is_secret else "accent"
+                is_selected = stage is self.pointed and not stage.is_secret
+                canvas.put(INDENT, y, line, "cursor" if is_selected else pen, stage)
             unwritten -= len(text)
             if cells == LINE_LETTERS:  # otherwise, the values take these rows
                 y += 1
                 canvas.put(0, y, "↓" if unwritten > 0 else "", "muted")
             y += 1
+
+    def point_at(self, entity: object) -> None:
+        super().point_at(entity)
+        self.refresh()
+
+    def find_value(self) -> ItemValue | None:
+        """Return the public key or the address."""
+        stage = self.pointed
+        return (
+            None if stage is None or stage.is_secret else ItemValue(stage.value.reveal(), f"the {stage.name.lower()}")
+        )
 
     def _mask(self, stage: _Stage) -> str:
         value = stage.value.reveal()

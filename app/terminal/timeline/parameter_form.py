@@ -38,6 +38,7 @@ class ParameterField(Field):
 class Heading(Widget):
     """A rule with the name of the fields below it."""
 
+    ALLOW_SELECT = False
     DEFAULT_CSS = "Heading { height: 1; border-top: solid $line; border-title-color: $primary; }"
 
     def __init__(self, title: str) -> None:

@@ -14,6 +14,7 @@ from app.base.storage.persistence import PERSISTENCE
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
 from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.steps import REVEAL_KEY, WordGrid, WordsForm, WordSuggester, build_password_form, unify
+from app.terminal.widgets.selecting import SECRET
 from app.views.wallet.wallet import Wallets, build_new_phrase, choose_word_positions
 from chain.wallet.mnemonic import BIP39_LANGUAGES, NO_PASSPHRASE
 from chain.wallet.secret import Secret
@@ -122,6 +123,8 @@ class CreateWallet(Dialog):
         ]
         lead = "Enter three of the words that you wrote down."
         title = self._name_step(3, "check your copy")
+        for field in fields:
+            field.add_class(SECRET)
         return Form(title=title, lead=lead, fields=fields, button="Check", act=compare, is_private=True)
 
     async def _save(self, phrase: Secret[str], values: Values) -> Form:

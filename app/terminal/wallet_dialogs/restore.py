@@ -27,6 +27,7 @@ from app.terminal.wallet_dialogs.steps import DEFAULT_LABEL, WordSuggester, buil
 from app.terminal.widgets.filtering_list import DropDown
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
+from app.terminal.widgets.selecting import SECRET
 from app.views.wallet.paper_backup import NOT_RESTORED, names_passphrase
 from app.views.wallet.wallet import Wallets
 from chain.errors import ChainroomError
@@ -60,6 +61,7 @@ class WordInput(PlainInput):
 class PhraseFields(Vertical):
     """An input for each word of a phrase, with suggestions for the focused one."""
 
+    DEFAULT_CLASSES = SECRET
     app: WalletProgram
     DEFAULT_CSS = """
     PhraseFields { height: auto; }

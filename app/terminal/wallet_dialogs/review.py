@@ -22,7 +22,8 @@ from app.run.payments.tokens import Token
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.widgets import Line, Span, draw_lines
-from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.canvas import Canvas
+from app.terminal.widgets.selectable_text import TextCanvas
 from chain.ledger.actions import Call, Create, Transfer
 from chain.ledger.multisig import get_address
 from chain.ledger.transaction import Transaction
@@ -34,7 +35,7 @@ Row = tuple[str, list[Span]]
 _LABEL_CELLS: Final = 11
 
 
-class ReviewLines(CanvasWidget):
+class ReviewLines(TextCanvas):
     """The warnings, effects and rows of a review, wrapped for the width that it has at the moment."""
 
     DEFAULT_CSS = "ReviewLines { height: auto; }"

@@ -18,6 +18,7 @@ from app.terminal.shell.forms import Act, Field, Form, FormButton, Refused, Valu
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.selecting import SECRET
 from chain.wallet.mnemonic import complete_word
 from chain.wallet.secret import Secret
 
@@ -56,6 +57,7 @@ class WordSuggester(Suggester):
 class WordGrid(CanvasWidget):
     """The numbered words of a phrase, masked until revealed."""
 
+    DEFAULT_CLASSES = SECRET
     app: WalletProgram
     DEFAULT_CSS = "WordGrid { height: 6; margin: 1 0; }"
 

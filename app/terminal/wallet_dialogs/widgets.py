@@ -14,6 +14,7 @@ from app.terminal.widgets.buttons import GAP, draw_button, measure_offer
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import Offer, bind
 from app.terminal.widgets.lines import LinesWidget
+from app.terminal.widgets.selectable_text import TextCanvas
 from app.views.wallet.payment_history import format_fee
 
 Span = tuple[str, Tone]
@@ -37,7 +38,7 @@ def draw_lines(canvas: Canvas, lines: Sequence[Line]) -> None:
                 x = draw_button(canvas, x, y, part) + GAP
 
 
-class Lines(CanvasWidget):
+class Lines(TextCanvas):
     """Styled lines, truncated at the right and redrawn only when they change."""
 
     DEFAULT_CSS = "Lines { height: auto; }"

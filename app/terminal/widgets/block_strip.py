@@ -124,6 +124,10 @@ class BlockStrip(CanvasWidget, can_focus=True):
             self.chosen = None if self._tip is not None and entity == self._tip.block else entity
         return self.post_message(self.BlockChosen(entity))
 
+    def select(self, entity: str) -> None:
+        if entity != NEXT:
+            self.choose(entity)
+
     def action_move(self, step: int) -> None:
         """Select a block so many heights on, or the last one that way: a relative, or else one in the same lane."""
         here = self.selected

@@ -5,17 +5,19 @@ characters take two cells. Text outside is clipped.
 """
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from itertools import count, repeat
-from typing import Any, Final, Self
+from typing import Any, Final, NamedTuple, Self
 
 from rich.cells import cell_len
 from rich.segment import Segment
 from rich.style import Style
 from textual import events
-from textual.geometry import Region
+from textual.geometry import Offset, Region
 from textual.message import Message
 from textual.reactive import reactive
+from textual.selection import Selection
 from textual.strip import Strip
 from textual.widget import Widget
 
@@ -24,6 +26,8 @@ from app.terminal.widgets.keys import Offer
 from app.terminal.widgets.pens import PEN, build_pens
 from app.terminal.widgets.wheel import Notch, on_wheel, read_notch
 
+DRAG_CELLS: Final = 2
+"""Distance from which a press is a drag, and not the click of an unsteady hand."""
 _FINGER: Final = ((0, 0), (0, -1), (0, 1), (-1, 0), (1, 0), (-2, 0), (2, 0))
 """The cells that a finger can mean, relative to the one it touches."""
 _SURELY_NARROW: Final = re.compile("[ -~·×…′←-↓─-◼✓-✗⠀-⣿]+")
@@ -116,9 +120,31 @@ class Canvas:
             self.set_entities(start, y, repeat(entity, end - start))
 
 
-class PaintedWidget(Widget):
-    """Renders lines of cells that can be clicked: once to select, again to open."""
+class ItemValue(NamedTuple):
+    """What is copied of an item."""
 
+    text: str
+    what: str
+    """Its name in a sentence."""
+
+
+class _Press(NamedTuple):
+    """The button of the mouse, while it is down on an item."""
+
+    cell: Offset
+    select: Callable[[], object]
+
+
+class PaintedWidget(Widget):
+    """Renders lines of cells that can be clicked: once to select, again to open. A drag only selects."""
+
+    ALLOW_SELECT = False
+    has_buttons = False
+    """Whether its items are buttons, which can't be selected."""
+    pointed: Any = None
+    """The item on which the mouse was pressed last, until the user turns to something else."""
+    _press: _Press | None = None
+    _is_dragged = False
     empty = ""
     """Text to show if there is no content."""
     hovered: reactive[Any] = reactive(None, repaint=False)
@@ -183,18 +209,67 @@ class PaintedWidget(Widget):
         offset = event.get_content_offset(self)
         return None if offset is None else self.get_entity(offset.x, offset.y)
 
-    def on_click(self, event: events.Click) -> None:
+    def select(self, entity: Any) -> None:
+        """Select an entity, and never open it."""
+        self.choose(entity)
+
+    def prepare_selecting(self, entity: Any) -> Callable[[], object]:
+        """Return a function that selects an entity later, when the content may have moved."""
+        return partial(self.select, entity)
+
+    def point_at(self, entity: Any) -> None:
+        """Note on which item the mouse was pressed."""
+        self.pointed = entity
+
+    def find_value(self) -> ItemValue | None:
+        """Return what to copy of the selected item, if the screen has no entity for it."""
+        return None
+
+    def get_selection(self, selection: Selection) -> tuple[str, str] | None:
+        """Return no text. Textual would return the name of the class."""
+        return None
+
+    def on_mouse_down(self, event: events.MouseDown) -> None:
         entity = self.get_entity_at(event)
+        is_item = not (entity is None or isinstance(entity, Offer) or self.has_buttons or self.allow_select)
+        self.point_at(entity if is_item else None)
+        self._press = _Press(event.screen_offset, self.prepare_selecting(entity)) if is_item else None
+        self._is_dragged = False
+
+    def on_mouse_move(self, event: events.MouseMove) -> None:
+        self.hovered = self.get_entity_at(event)
+        if event.button:
+            self._follow_press(event.screen_offset)
+
+    def on_mouse_up(self, event: events.MouseUp) -> None:
+        self._follow_press(event.screen_offset)
+        self._press = None
+
+    def on_leave(self) -> None:
+        self.hovered = None
+        self._begin_drag()
+
+    def _follow_press(self, cell: Offset) -> None:
+        press = self._press
+        if press is not None and (cell.y != press.cell.y or abs(cell.x - press.cell.x) >= DRAG_CELLS):
+            self._begin_drag()
+
+    def _begin_drag(self) -> None:
+        press = self._press
+        self._press = None
+        if press is not None:
+            self._is_dragged = True
+            if self.can_focus:  # elsewhere, choosing an item leads to it
+                press.select()
+
+    def on_click(self, event: events.Click) -> None:
+        """Textual also reports a click at the end of a drag."""
+        entity = None if self._is_dragged else self.get_entity_at(event)
+        self._is_dragged = False
         if isinstance(entity, Offer):
             self.app.call_later(self.app.run_action, f"press({entity.key!r})")
         elif entity is not None and not self.choose(entity):
             self.action_open()
-
-    def on_mouse_move(self, event: events.MouseMove) -> None:
-        self.hovered = self.get_entity_at(event)
-
-    def on_leave(self) -> None:
-        self.hovered = None
 
     def turn_wheel(self, notch: Notch) -> bool:
         """Show what is hidden in that direction, and change no value. Return False to leave it to the container."""

@@ -45,6 +45,7 @@ def draw_way_back(canvas: Canvas, end: int, keys: str) -> int:
 class HeaderBar(CanvasWidget):
     """``chainroom  sandbox  Proof of Work · public · 24 nodes   height 812 · final 806   02:14:37.250   ● live``."""
 
+    has_buttons = True
     DEFAULT_CSS = "HeaderBar { height: 1; }"
     view = HeaderView()
 
@@ -119,6 +120,7 @@ class HeaderBar(CanvasWidget):
 class TabBar(CanvasWidget):
     """`` 1 Network  2 Chain  3 Wallet …``: click a tab or press its number."""
 
+    has_buttons = True
     DEFAULT_CSS = "TabBar { height: 1; }"
     active: reactive[int] = reactive(0)
     way_back = ""

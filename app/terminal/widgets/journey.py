@@ -12,6 +12,7 @@ from app.base.text import clean, clip, cut, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.description import fit_sentences
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.selectable_text import TextCanvas
 
 # The rail ------------------------------------------------------------------------------------------------------------
 
@@ -106,9 +107,10 @@ _AIRY_ROWS: Final = 10
 """Height from which empty rows separate the parts of a caption."""
 
 
-class CaptionCard(CanvasWidget):
+class CaptionCard(TextCanvas):
     """What is happening to the transaction, and why."""
 
+    margin = 2
     caption = Caption()
     prompt = ""
 

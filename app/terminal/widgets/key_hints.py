@@ -35,6 +35,7 @@ class Hint(NamedTuple):
 class KeyHints(CanvasWidget):
     """``enter open  space pause  ? why          M menu``."""
 
+    has_buttons = True
     DEFAULT_CSS = "KeyHints { height: 1; }"
     hints: reactive[tuple[Hint, ...]] = reactive(())
 

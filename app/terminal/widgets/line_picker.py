@@ -43,5 +43,8 @@ class LinePicker(SourceView):
         self.selected = entity
         return is_new
 
+    def text_select_all(self) -> None:
+        """A double click runs to the line instead."""
+
     def action_open(self) -> None:
         self.post_message(self.Picked(self._get_cursor()))

@@ -4,6 +4,9 @@ A selection is an item, not a row. Until the user chooses one, the cursor keeps 
 item of a list that grows at the top. From then on, it stays with the item.
 """
 
+from collections.abc import Callable
+from functools import partial
+
 from textual.actions import SkipAction
 from textual.reactive import reactive
 
@@ -102,6 +105,10 @@ class LinesWidget(ScrolledWidget):
         """Choose the item of an earlier selection again."""
         if selection is not None and self.count:
             self.choose(find_row(selection, self.count, self.get_key, self.reach))
+
+    def prepare_selecting(self, entity: int) -> Callable[[], object]:
+        selection = build_selection(entity, self.count, self.get_key) if entity < self.count else None
+        return partial(self.restore, selection)
 
     def _select(self, index: int) -> None:
         self.selection = build_selection(index, self.count, self.get_key)

@@ -14,6 +14,7 @@ from textual.widget import Widget
 
 from app.terminal.widgets.key_hints import KeyHints
 from app.terminal.widgets.phase import Phased
+from app.terminal.widgets.selecting import Selecting
 from app.terminal.widgets.top_line import TopLine
 
 MARGIN_COLUMNS: Final = 10
@@ -40,7 +41,7 @@ def _is_box(widget: Widget) -> bool:
     return bool(widget.styles.border)  # notices, tooltips and the letters for jumping have none
 
 
-class Modal(Phased, ModalScreen[ScreenResultType]):
+class Modal(Phased, Selecting, ModalScreen[ScreenResultType]):
     """A modal screen that can be dismissed only once.
 
     Textual dismisses the top screen, so a second enter or click on a dialog would close the page below it.

@@ -3,26 +3,27 @@
 Lines are tokenized when they first become visible, since an opcode listing can have 20,000.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from types import MappingProxyType
 from typing import ClassVar, Final
 
 from rich.cells import cell_len
-from textual.geometry import Size
+from textual.geometry import Offset, Size
 from textual.reactive import reactive
 from textual.scroll_view import ScrollView
 
 from app.base.models import Marked
 from app.base.syntax import MAX_LINE_CELLS, Language, detect_language, find_texts, tokenize
 from app.base.text import clip
-from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.canvas import Canvas
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.selectable_text import TextCanvas
 from app.terminal.widgets.wheel import Notch
 
 _TAB: Final = "    "
 
 
-class SourceView(CanvasWidget, ScrollView, can_focus=True):
+class SourceView(TextCanvas, ScrollView, can_focus=True):
     """Source code with notes and a highlighted range."""
 
     DEFAULT_CSS = """
@@ -52,6 +53,8 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
     shift: reactive[int] = reactive(0)
     """Horizontal scroll position, in cells."""
     _source: str | None = None
+    _row_starts: tuple[Offset, ...] = ()
+    """Where in the source each drawn row begins."""
 
     def show(self, source: str, notes: Mapping[int, str] | None = None, problems: frozenset[int] = frozenset()) -> None:
         """Show a source, with ``notes`` before their lines and marks at the lines in ``problems``."""
@@ -114,13 +117,15 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
             canvas.put(2, 1, clip(self.empty, max(1, canvas.width - 4)), "muted")
         digits = max(2, len(str(len(self.lines))))
         note_cells = max(map(cell_len, self._notes.values())) + 1 if self._notes else 0
-        margin = digits + 2 + note_cells
+        self.margin = margin = digits + 2 + note_cells
         room = max(1, canvas.width - margin)
         y = 0
+        starts = []
         top = self.scroll_offset.y
         for number in range(top + 1, min(top + canvas.height, len(self.lines)) + 1):
             rows = self._count_rows(number, room)
             for row in range(rows):
+                starts.append(Offset(self.shift + row * room, number - 1))
                 end = self._draw_text(canvas, margin - self.shift - row * room, y + row, number)
                 canvas.put(0, y + row, " " * margin)
                 canvas.paint(0, y + row, canvas.width, None, number)
@@ -133,6 +138,13 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
             canvas.put(1, y, f"{number:>{digits}} ", self.cursor_pen if number == self.selected else "muted")
             canvas.put(digits + 2, y, self._notes.get(number, "").rjust(note_cells - 1), "warning")
             y += rows
+        self._row_starts = tuple(starts)
+
+    def list_text(self) -> Sequence[str]:
+        return self.lines
+
+    def locate_row(self, y: int) -> Offset:
+        return self._row_starts[y] if y < len(self._row_starts) else Offset(0, len(self.lines))
 
     def _count_rows(self, number: int, room: int) -> int:
         if self.marked is None or number != self.marked.line:

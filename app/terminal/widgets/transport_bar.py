@@ -57,6 +57,7 @@ def _draw_work(canvas: Canvas, work: WorkView) -> None:
 class TransportBar(CanvasWidget, can_focus=True):
     """The state of the clock, and buttons to change it."""
 
+    has_buttons = True
     DEFAULT_CSS = "TransportBar { height: 1; }"
     BINDINGS = [
         bind("left", "scrub(-1)", "transport.left", "Go to an earlier moment"),
@@ -174,7 +175,7 @@ class TransportBar(CanvasWidget, can_focus=True):
         labels = dict.fromkeys(clean(mark.label, 200) for mark in self.view.marks if self._get_cell(mark.fraction) == x)
         self.tooltip = "\n".join(labels) or None
 
-    def on_mouse_up(self) -> None:
+    def on_mouse_up(self, event: events.MouseUp) -> None:
         if self._is_dragging:
             self._is_dragging = False
             self.release_mouse()

@@ -15,7 +15,7 @@ from textual.strip import Strip
 from app.base.cells import shorten_cell
 from app.base.models import Cell, Column, Table
 from app.base.text import clean, cut, fit, wrap
-from app.terminal.widgets.canvas import Canvas
+from app.terminal.widgets.canvas import Canvas, ItemValue
 from app.terminal.widgets.keys import bind, find_offer
 from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.run_memory import OfRun
@@ -24,6 +24,7 @@ from app.terminal.widgets.selection import GetKey
 
 Row = Sequence[Cell | str]
 HEADER_ROWS = 1
+MAX_COPIED_CELLS = 100_000
 _GAP = 2
 
 
@@ -205,6 +206,13 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
     def action_page(self, step: int) -> None:
         """Move by a page."""
         self.action_move(step * self._get_page())
+
+    def find_value(self) -> ItemValue | None:
+        """Return the cells of the selected row, as a spreadsheet takes them."""
+        if self.cursor >= self.count:
+            return None
+        texts = (cell.text if isinstance(cell, Cell) else cell for cell in self.get_row(self.cursor))
+        return ItemValue("\t".join(clean(text, MAX_COPIED_CELLS) for text in texts).strip(), "the row")
 
     def post_opened(self) -> None:
         self.post_message(self.RowOpened(self, self.cursor))

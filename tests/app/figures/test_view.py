@@ -10,9 +10,11 @@ from textual.geometry import Region
 
 from app.figures.model import COMMIT, Drag, Figure, Pick, Type
 from app.terminal.figures import layout, motion, view
+from app.terminal.figures.answers import build_answers
 from app.terminal.figures.cursor import find_neighbour
 from app.terminal.figures.layout import Button
 from app.terminal.figures.view import FigureView
+from tests.helpers.mouse import drag
 from tests.helpers.quiet_pilot import USER_TIME, wait_until
 
 
@@ -149,3 +151,22 @@ def test_arrows_reach_every_control_wherever_it_is(seed):
                 *reached
             }
         assert len(reached) == len(controls)
+
+
+async def test_a_final_answer_is_given_by_the_release_on_its_card(stage):
+    cards = FigureView(has_foot=False)
+    answers = set()
+
+    def watch(message):
+        if isinstance(message, FigureView.Touched):
+            answers.add(message.control_id)
+
+    async with stage(cards).run_test(size=(60, 14), message_hook=watch) as pilot:
+        cards.show([build_answers(("Yes", "No"), "")])
+        await pilot.pause()
+        cells = {spot.control: cell for cell, spot in cards.map_spots().entities.items()}
+        await drag(pilot, cells["0"], cells["1"])
+        await pilot.mouse_down(cards, cells["1"])
+        assert not answers
+        await pilot.mouse_up(cards, cells["1"])
+        assert answers == {"1"}

@@ -14,13 +14,15 @@ from rich.segment import Segment
 from rich.style import Style
 from rich.theme import Theme
 from textual import events
-from textual.geometry import Size
+from textual.geometry import Offset, Size
 from textual.message import Message
 from textual.scroll_view import ScrollView
+from textual.selection import Selection
 from textual.strip import Strip
 
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.pens import PEN, build_pens
+from app.terminal.widgets.selectable_text import extract_text, make_selectable
 from app.views.manual.pages import ManualSection, follow_link, read_pages
 
 PENS: Final = {
@@ -90,9 +92,12 @@ class PageText(ScrollView, can_focus=True):
         self.virtual_size = Size(width, max(len(self._lines), top + self.size.height))
         self.call_after_refresh(self.scroll_to, y=top, animate=False)
 
-    def _build_theme(self) -> Theme:
+    def _get_pens(self) -> list[Style]:
         variables = tuple(self.app.theme_variables.items())
-        pens = build_pens(variables, self.background_colors[1], Style.null(), has_colour=not self.app.no_color)
+        return build_pens(variables, self.background_colors[1], Style.null(), has_colour=not self.app.no_color)
+
+    def _build_theme(self) -> Theme:
+        pens = self._get_pens()
         return Theme({f"markdown.{element}": pens[PEN[pen]] for element, pen in PENS.items()})
 
     def _add_line(self, line: list[Segment]) -> None:
@@ -121,7 +126,11 @@ class PageText(ScrollView, can_focus=True):
         if link is not None and link.y == index:
             selected = line.crop(link.start, link.end).apply_style(Style(reverse=True, bold=True))
             line = Strip.join([line.crop(0, link.start), selected, line.crop(link.end)])
-        return line.adjust_cell_length(self.size.width).apply_style(self.rich_style)
+        line = line.adjust_cell_length(self.size.width, Style.null()).apply_style(self.rich_style)
+        return make_selectable(line, Offset(0, index), self.text_selection, self._get_pens()[PEN["cursor"]])
+
+    def get_selection(self, selection: Selection) -> tuple[str, str]:
+        return extract_text([line.text for line in self._lines], selection)
 
     def action_select(self, step: int) -> None:
         """Select the next or previous of the visible links."""

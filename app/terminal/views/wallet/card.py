@@ -12,17 +12,46 @@ from app.figures.wallet import Asset
 from app.terminal.views.wallet.figure import CRAMPED_CELLS, FRAME_CELLS
 from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.wallet_dialogs.widgets import Line, Span
+from app.terminal.wallet_dialogs.widgets import Line, Lines, Span
 from app.terminal.widgets.buttons import measure_offer
+from app.terminal.widgets.canvas import Canvas, ItemValue
 from app.terminal.widgets.keys import Offer
+from app.terminal.widgets.pens import PEN
 from app.views.wallet.balances import AccountView
 from app.views.wallet.payment_history import describe_keys
 from app.views.wallet.wallet import Wallets
 
 NOT_SAVED: Final = "Not saved: changes will be lost when this tab closes."
+ADDRESS_TONE: Final = "accent"
 KEEP: Final = Offer("w Keep it")
 NO_ACCOUNT: Final[list[Line]] = [[("There is no account to show yet.", "strong")]]
 """What an audience reads in place of the invitation."""
+
+
+class AccountCard(Lines):
+    """The lines of an account. Wherever it is pressed, beside its buttons, the address is selected."""
+
+    ALLOW_SELECT = False
+
+    def _find_address(self) -> str:
+        spans = (part for line in self.lines[:1] for part in line if not isinstance(part, Offer))
+        return next((text for text, tone in spans if tone == ADDRESS_TONE), "")
+
+    def get_entity(self, x: int, y: int) -> Offer | str | None:
+        return super().get_entity(x, y) or self._find_address() or None
+
+    def point_at(self, entity: object) -> None:
+        super().point_at(entity)
+        self.refresh()
+
+    def find_value(self) -> ItemValue:
+        return ItemValue(self._find_address(), "the address")
+
+    def draw(self, canvas: Canvas) -> None:
+        super().draw(canvas)
+        start = canvas.pens[0].find(PEN[ADDRESS_TONE])
+        if self.pointed is not None and start >= 0:
+            canvas.paint(start, 0, len(self._find_address()), "cursor")
 
 
 def build_card(
@@ -60,7 +89,7 @@ def build_card(
     elif PERSISTENCE.problem:
         more.append([(NOT_SAVED, "bad")])
     return [
-        [("address " if width < CRAMPED_CELLS else "address   ", "muted"), (address, "accent"), *copying],
+        [("address " if width < CRAMPED_CELLS else "address   ", "muted"), (address, ADDRESS_TONE), *copying],
         [
             ("spendable " if is_live else "spendable at that time ", "muted"),
             (format_amount(view.balance.spendable, app.ledger, 4), "strong"),

@@ -36,7 +36,7 @@ from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.wallet.accounts import get_coins
-from app.terminal.views.wallet.card import NO_ACCOUNT, build_card, build_invitation
+from app.terminal.views.wallet.card import NO_ACCOUNT, AccountCard, build_card, build_invitation
 from app.terminal.views.wallet.figure import CRAMPED_CELLS, FRAME_CELLS, Balances
 from app.terminal.views.wallet.history import ELSEWHERE, NO_PAYMENTS, PaymentHistory
 from app.terminal.wallet_dialogs.dialogs import ContactDialog
@@ -154,7 +154,7 @@ class WalletView(Panels, View):
                     yield _build_button("Lock", "l", id="do-lock", tooltip="Lock or unlock (l)")
             with Vertical(id="wallet-main", classes="panel"):
                 yield Balances()
-                yield Lines(id="wallet-card")
+                yield AccountCard(id="wallet-card")
                 yield Static("── Send " + "─" * 200, id="wallet-divider")
                 yield SendForm(id="wallet-send")
             # the entry: in a field of the form, keys such as f would be typed

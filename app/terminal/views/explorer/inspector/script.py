@@ -16,6 +16,7 @@ from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.hints import ARROWS
 from app.terminal.widgets.key_hints import Hint, KeyHints
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.selecting import Selecting
 from app.views.explorer.inspector.narration import (
     Labels,
     describe_verdict,
@@ -38,7 +39,7 @@ KEYS: Final = {
 """The debugger's commands that work here, and their words in the key line."""
 
 
-class ScriptScreen(Screen[None]):
+class ScriptScreen(Selecting, Screen[None]):
     """Step through the scripts of one input, forward and back."""
 
     DEFAULT_CSS = """
