@@ -69,7 +69,12 @@ export async function loadTerminal({ onKey, onResize }) {
   const modules = [import(`PACKAGES/xterm.js${query}`), import(`PACKAGES/addon-fit.js${query}`)];
   const [{ Terminal }, { FitAddon }] = await Promise.all([...modules, ...fonts]);
   const background = getComputedStyle(byId("program")).getPropertyValue("--background");
-  const terminal = new Terminal({ fontFamily: `"${FONT}", monospace`, theme: { background }, scrollback: 0 });
+  const terminal = new Terminal({
+    fontFamily: `"${FONT}", monospace`,
+    theme: { background },
+    scrollback: 0,
+    macOptionClickForcesSelection: true,
+  });
   const addon = new FitAddon();
   keepUnchangedRows();
   terminal.loadAddon(addon);
