@@ -182,8 +182,14 @@ class BaseScreen(Screen[None]):
         self._compositor = AreaCompositor()
 
     def _compositor_refresh(self) -> None:
-        if not self.app._batch_count:  # Textual would draw everything, but not show it
-            super()._compositor_refresh()
+        if self.app._batch_count:  # Textual would draw everything, but not show it
+            return
+        behind = self.app._background_screens
+        changed = self._compositor._dirty_regions
+        if changed and self in behind:
+            for dialog in behind[behind.index(self) + 1 :]:  # Textual renews this screen's picture only in the top one
+                dialog._set_dirty(*changed)
+        super()._compositor_refresh()
 
 
 # The application ------------------------------------------------------------------------------------------------------

@@ -18,6 +18,13 @@ async def test_no_old_balance_returns_after_the_pointer_has_passed(walker):
         await walker.follow("get_coins wait sweep_pointer read_menu read_dialog leave_window")
 
 
+async def test_the_run_stays_live_behind_a_dialog_and_its_menu(walker):
+    async with walker:
+        await walker.follow("get_coins")
+        await walker.press("ctrl+s")
+        await walker.follow("read_menu")
+
+
 async def test_the_paused_map_shows_no_trails_of_an_earlier_moment(walker):
     async with walker:
         await walker.follow("wait")
