@@ -49,6 +49,8 @@ class VoteGrid(ScrolledWidget, CanvasWidget, can_focus=True):
         """Update the grid. Until a cell is chosen, the cursor keeps its position."""
         if grid.is_newest_last and not (self.grid.rows and self.grid.is_newest_last):
             self.column = len(grid.rows[0].cells) - 1 if grid.rows else 0
+        if self.is_scrolled and grid.rows and self.first_line < len(self.grid.rows):
+            self._keep_view(self.grid, grid)
         self.grid = grid
         if self._selections is None or not grid.rows:
             self._put_cursor(self.row, self.column)
@@ -56,6 +58,18 @@ class VoteGrid(ScrolledWidget, CanvasWidget, can_focus=True):
         chosen_row, chosen_cell = self._selections
         row = find_row(chosen_row, len(grid.rows), grid.get_row_key)
         self._select(row, find_row(chosen_cell, len(grid.rows[row].cells), partial(grid.get_cell_key, row)))
+
+    def _keep_view(self, former: Grid, grid: Grid) -> None:
+        """Stay on the row and the column to which the wheel has scrolled."""
+        top = self.first_line
+        if top:
+            row = build_selection(top, len(former.rows), former.get_row_key)
+            self.first_line = find_row(row, len(grid.rows), grid.get_row_key)
+        former_cells = len(former.rows[top].cells)
+        cells = len(grid.rows[self.first_line].cells)
+        if cells and 0 < self._left < former_cells:
+            cell = build_selection(self._left, former_cells, partial(former.get_cell_key, top))
+            self._left = find_row(cell, cells, partial(grid.get_cell_key, self.first_line))
 
     def get_chosen(self) -> GridCell | None:
         """Return the cell under the cursor."""

@@ -119,6 +119,7 @@ class PaymentHistory(PaymentRows):
         ids = [row.id if isinstance(row, Payment) else None for row in self.shown]
         if payments.confirmed in ids:
             self.choose(ids.index(payments.confirmed))
+            self.follow_cursor()
             payments.confirmed = None
 
     def ask_label(self) -> None:

@@ -7,10 +7,12 @@ from textual.scroll_view import ScrollView
 from app.base.models import Column, Grid, GridCell, GridRow, Milestone, NamedValue, Table
 from app.terminal.views.contracts.story import Drawing
 from app.terminal.views.explorer.merkle_tree import MerkleTree
+from app.terminal.views.mempool.figure import BidQueue
 from app.terminal.widgets.canvas import PaintedWidget
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.gallery import Exhibit, Gallery
 from app.terminal.widgets.node_panel import NodePanel
+from app.terminal.widgets.plain_input import PlainInput
 from app.terminal.widgets.scrolled import ScrolledWidget
 from app.terminal.widgets.timeline import Timeline
 from app.terminal.widgets.virtual_table import VirtualTable
@@ -128,6 +130,20 @@ async def test_the_wheel_reaches_hidden_columns_and_leaves(stage):
             assert last in "".join(app.get_lines())
 
 
+async def test_a_grid_stays_on_the_rows_to_which_it_was_scrolled(stage):
+    def build(newest):
+        rows = (GridRow(f"item {item}.", (GridCell("●"),)) for item in range(newest, 0, -1))
+        return Grid("", ("",), tuple(rows), row_names=tuple(map(str, range(newest, 0, -1))))
+
+    grid = VoteGrid(build(30))
+    async with stage(grid).run_test(size=(40, 8)) as pilot:
+        await turn_wheel(pilot, grid, 3)
+        before = read_items(pilot)
+        grid.show(build(33))
+        await pilot.pause()
+        assert read_items(pilot) == before
+
+
 async def test_the_wheel_selects_no_other_experiment(stage):
     gallery = Gallery(tuple(Exhibit(str(number), "", "") for number in range(6)))
     async with stage(gallery).run_test(size=(80, 8)) as pilot:
@@ -142,3 +158,34 @@ async def test_the_wheel_changes_no_fee(tmp_path):
         await player.until(lambda: fees.region and fees.choices)
         await turn_wheel(player.pilot, fees, 2)
         assert fees.cursor == 1
+
+
+async def test_the_wheel_reaches_every_protocol_of_a_comparison(tmp_path):
+    async with play_with_coins(tmp_path, (60, 24), views=()) as player:
+        await player.press("6")
+        lab = player.app.get_view("lab")
+        lab.query_one(PlainInput).value = "5s"
+        await player.press("c")
+        await player.see("Side by side", "Tendermint", "Simulated")
+        await player.until(lambda: not lab.is_comparing)
+        assert "Proof of Stake" not in player.text
+        board = lab.query_one("#lab-board")
+        await turn_wheel(player.pilot, board, 15)
+        await player.see("Proof of Stake")
+        await turn_wheel(player.pilot, board, 2, events.MouseScrollLeft)
+        assert "Proof of Stake" not in player.text
+
+
+async def test_each_notch_shows_other_bids_and_keeps_the_selected_one(tmp_path):
+    async with play_with_coins(tmp_path, (80, 24), scenario="classroom", views=()) as player:
+        await player.press("1", "f", *"flood", "enter", "4")
+        bids = player.app.screen.query_one(BidQueue)
+        await player.advance_until(lambda: bids.count > 40)
+        selected = bids.selected
+        for _ in range(3):
+            before = set(bids.drawn.values())
+            await turn_wheel(player.pilot, bids)
+            player.app.show()
+            await player.pause()
+            assert set(bids.drawn.values()) != before
+        assert bids.selected == selected
