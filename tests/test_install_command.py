@@ -2,6 +2,7 @@
 
 import base64
 import shutil
+import signal
 import socket
 import threading
 from functools import partial
@@ -16,6 +17,7 @@ from tests.helpers.small_project import SmallProject
 from tests.helpers.small_wheel import write_wheel
 
 pytestmark = pytest.mark.needs("Unix shells")
+START = read_readme_command("start")
 INSTALL_FOR_TESTS = read_readme_command("test").partition(" && ")[0]
 REINSTALL = ".venv/bin/pip install -q -c requirements.lock ."
 
@@ -27,9 +29,9 @@ def project(tmp_path: Path) -> SmallProject:
     return project
 
 
-def open_terminal(project: SmallProject, **variables: str) -> pexpect.spawn:
+def open_terminal(project: SmallProject, line: str = START, **variables: str) -> pexpect.spawn:
     variables = project.variables | {"TERM": "xterm"} | variables
-    command = ["-c", read_readme_command("start")]
+    command = ["-c", line]
     return pexpect.spawn("sh", command, cwd=project.clone, env=variables, encoding="utf-8", timeout=120)
 
 
@@ -63,6 +65,14 @@ def test_uv_is_not_used_if_pip_has_its_own_way_to_packages(
     project.write("../pip.conf", settings)
     project.write("../constraints.txt", "--index-url file:///nowhere\n")
     assert project.start(**variables).stdout == "first\n"
+    assert project.list_uv_calls() == []
+
+
+def test_uv_is_not_used_if_any_of_pips_files_replaces_the_index(project: SmallProject) -> None:
+    del project.variables["PIP_CONFIG_FILE"]
+    project.write("../.pip/pip.conf", "[global]\nindex-url = https://pypi.org/simple")
+    project.write("../.config/pip/pip.conf", "[global]\nindex-url = file:///nowhere")
+    assert project.start().stdout == "first\n"
     assert project.list_uv_calls() == []
 
 
@@ -108,6 +118,41 @@ def test_ctrl_c_ends_the_installation_and_repeating_it_repairs_the_environment(p
     (project.clone / ".venv/bin/chainroom").unlink()
     assert project.start().stdout == "first\n"
     assert {"--force-reinstall", "--editable"} <= set(project.list_uv_calls()[-1]["arguments"])
+    assert project.start().stderr == ""
+
+
+def test_a_second_installation_waits_until_the_first_has_ended_or_is_killed(project: SmallProject) -> None:
+    first = open_terminal(project, "exec python3 tools/install.py", WAITING_UV="1")
+    first.expect("Downloading something")
+    second = open_terminal(project)
+    second.expect("Waiting for another installation")
+    assert len(project.list_uv_calls()) == 1
+    first.kill(signal.SIGKILL)
+    second.expect(r"Installed in \d+ s.\s+first")
+    first.close()
+    second.close()
+
+
+@pytest.mark.parametrize(
+    ("damage", "tool"),
+    [
+        ("rm helper.py", "uv"),
+        ("rm helper.py helper-1.dist-info/RECORD", "pip"),
+        (": > helper-1.dist-info/METADATA", "uv"),
+    ],
+)
+def test_a_half_installed_package_is_repaired_even_if_only_an_extra_needs_it(
+    project: SmallProject, damage: str, tool: str
+) -> None:
+    wheel = write_wheel(project.folder, "helper", "1", {"helper.py": "print('whole')"})
+    project.write("requirements.lock", f"helper==1\n--find-links {project.folder}\n")
+    project.run(f".venv/bin/pip install --no-index {wheel}").check_returncode()
+    project.start()
+    packages = find_packages(project.clone / ".venv")
+    project.run(f"cd '{packages}' && {damage}").check_returncode()
+    repeated = project.start(PIP_NO_INDEX="1" if tool == "pip" else "0")
+    assert (repeated.stdout, repeated.stderr.count("Installing packages")) == ("first\n", 1)
+    assert project.run(".venv/bin/python -m helper").stdout == "whole\n"
     assert project.start().stderr == ""
 
 
@@ -188,7 +233,8 @@ def test_an_index_that_is_unreachable_or_lacks_a_package_is_named_as_the_cause(p
     assert ended.returncode == 1
     assert ended.stderr.endswith("can't be reached. Check your connection and any proxy, and repeat the command.\n")
 
-    ended = project.start(PIP_INDEX_URL=project.publish("helper", "2"))
+    ended = project.start(PIP_INDEX_URL=project.publish("helper", "2"), PIP_QUIET="1")
+    assert "helper==1" in ended.stderr
     assert "can't find the required version" in ended.stderr
     assert "Replacing" not in ended.stderr
 

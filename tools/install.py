@@ -23,9 +23,11 @@ def main() -> int:
         return subprocess.call([prepare_venv.PYTHON, *sys.argv])
     prepare_venv.check_python()
 
+    from installer.lock import lock_folder
     from installer.steps import install
 
-    return install(is_for_tests)
+    with lock_folder():
+        return install(is_for_tests)
 
 
 if __name__ == "__main__":

@@ -7,6 +7,10 @@ from typing import Final
 SHOWN_LINES: Final = 20
 NOT_FETCHED: Final = r"No matching distribution|Could not install packages|ResolutionImpossible|Download failed"
 """pip also reports connections that it retried with success, so a network's fault counts only with one of these."""
+NOT_FOUND: Final = (
+    "pip can't find the required version of a package. Check that your package index has it, "
+    "and that docs/installing.md lists your system and Python. Then repeat the command."
+)
 
 
 @dataclass(frozen=True)
@@ -42,10 +46,11 @@ CAUSES: Final = (
         "and repeat the command.",
     ),
     Cause(
-        ("No matching distribution|ResolutionImpossible",),
-        "pip can't find the required version of a package. Check that your package index has it, "
-        "and that docs/installing.md lists your system and Python. Then repeat the command.",
+        ("401 Error", NOT_FETCHED),
+        "The package index has refused your user name or password. Correct them, and repeat the command.",
     ),
+    Cause(("The user requested", "ResolutionImpossible"), NOT_FOUND),  # that line has the locked version
+    Cause(("No matching distribution|ResolutionImpossible",), NOT_FOUND),
 )
 UNKNOWN: Final = (
     "The lines above give the cause. Correct it and repeat the command, or report it as CONTRIBUTING.md describes."

@@ -5,7 +5,7 @@ another command installing another version. File times play no part, since git a
 """
 
 import json
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from hashlib import sha256
 from pathlib import Path
 from typing import Final
@@ -29,6 +29,8 @@ class Record:
     packages: list[str]
     """The name and version of each package that the lock file lists."""
     has_tests: bool
+    incomplete: list[str] = field(default_factory=list)
+    """Packages that looked damaged even then, as when two share a file. Installing again wouldn't change that."""
 
 
 def read_record() -> Record | None:
@@ -39,9 +41,9 @@ def read_record() -> Record | None:
         return None
 
 
-def write_record(source: str, has_tests: bool) -> None:
+def write_record(source: str, has_tests: bool, incomplete: list[str]) -> None:
     """Record the installation that has just been made from this source."""
-    record = Record(source, compute_files_digest(), list_locked_packages(), has_tests)
+    record = Record(source, compute_files_digest(), list_locked_packages(), has_tests, incomplete)
     RECORD.write_text(json.dumps(asdict(record), indent=1), encoding="utf-8")
 
 
@@ -80,8 +82,14 @@ def list_locked_packages() -> list[str]:
     """Return the installed packages that the lock file has a version for, as ``name-version``."""
     lock = (PROJECT / "requirements.lock").read_text(encoding="utf-8")
     locked = {line.partition("==")[0].replace("-", "_") for line in lock.splitlines()}
-    installed = [folder.stem.lower() for folder in _list_metadata_folders("*")]
+    installed = [folder.stem.lower() for folder in list_metadata_folders("*")]
     return [package for package in installed if package.partition("-")[0] in locked]
+
+
+def list_metadata_folders(package: str) -> list[Path]:
+    """Return the folders that describe an installed package, or all packages for ``*``."""
+    patterns = ("lib/*/site-packages", "Lib/site-packages")
+    return sorted(path for pattern in patterns for path in ENVIRONMENT.glob(f"{pattern}/{package}-*.dist-info"))
 
 
 def _list_files(path: Path) -> list[Path]:
@@ -92,11 +100,6 @@ def _list_files(path: Path) -> list[Path]:
     return [path] if path.is_file() else []
 
 
-def _list_metadata_folders(package: str) -> list[Path]:
-    patterns = ("lib/*/site-packages", "Lib/site-packages")
-    return sorted(path for pattern in patterns for path in ENVIRONMENT.glob(f"{pattern}/{package}-*.dist-info"))
-
-
 def _read_metadata(name: str) -> list[str]:
-    paths = [folder / name for folder in _list_metadata_folders("chainroom")]
+    paths = [folder / name for folder in list_metadata_folders("chainroom")]
     return [path.read_text(encoding="utf-8", errors="replace") for path in paths if path.is_file()]

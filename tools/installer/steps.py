@@ -2,13 +2,14 @@
 
 import os
 import time
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Final
 
 from prepare_venv import ENVIRONMENT, PROGRAMS, PROJECT, PYTHON, choose_preparation, is_installed
 
 from installer import pip_settings, record
+from installer.damage import list_damaged_packages, remove_damaged_metadata
 from installer.failures import explain_failure
 from installer.progress import run_step, say
 
@@ -39,12 +40,14 @@ class Plan:
     has_tests: bool
     is_repair: bool
     """Whether the packages that are there can't be trusted to be complete."""
+    damaged: frozenset[str] = frozenset()
+    """Packages that are known to be incomplete. They may belong to an extra, so they are asked for by name."""
 
     @property
     def arguments(self) -> list[str]:
         """The project, as pip and uv expect it."""
         project = ".[test]" if self.has_tests else "."
-        repair = ["--force-reinstall"] if self.is_repair else []
+        repair = ["--force-reinstall", *sorted(self.damaged - {"chainroom"})] if self.is_repair else []
         return [*repair, "--editable", project] if self.is_editable else [*repair, project]
 
 
@@ -57,7 +60,8 @@ def install(is_for_tests: bool) -> int:
     starts = is_installed()
     last = record.read_record()
     is_current = last is not None and record.is_current(last, source) and (last.has_tests or not is_for_tests)
-    if is_current and starts and not was_interrupted:
+    is_whole = last is not None and set(list_damaged_packages()) <= set(last.incomplete)
+    if is_current and is_whole and starts and not was_interrupted:
         return 0
 
     say(f"Installing chainroom into {ENVIRONMENT.relative_to(PROJECT)}. This may take a minute.")
@@ -68,12 +72,12 @@ def install(is_for_tests: bool) -> int:
         is_repair = UNFINISHED.exists() or (is_current and not starts)
         _install_packages(Plan(is_editable, is_for_tests, is_repair))
         _require("Checking that it starts", [str(PROGRAM), "--version"])
-    except InstallationFailed as failure:
-        say(f"\n{failure}")
+        record.write_record(source, is_for_tests, list_damaged_packages())
+    except (InstallationFailed, OSError) as failure:
+        say(f"\n{explain_failure(str(failure)) if isinstance(failure, OSError) else failure}")
         if is_installed():
             say(f"You can still start the version that was installed before, with {PROGRAM.relative_to(PROJECT)}")
         return 1
-    record.write_record(source, is_for_tests)
     say(f"Installed in {time.monotonic() - started_s:.0f} s.")
     return 0
 
@@ -85,15 +89,26 @@ def _install_packages(plan: Plan) -> None:
             f"pip's setting '{name}' would install chainroom outside .venv. Remove it, and repeat the command."
         )
     may_use_uv = settings is not None and pip_settings.reaches_pypi_directly(settings)
+    plan = _prepare_repair(plan)
     UNFINISHED.write_text(EDITABLE if plan.is_editable else "copy", encoding="utf-8")
     try:
         if not (may_use_uv and _install_with_uv(plan)):
-            _require("Installing packages with pip", [*PIP_INSTALL, *plan.arguments])
+            command = [*PIP_INSTALL, *_prepare_repair(plan).arguments]  # uv may have left a package half installed
+            _require("Installing packages with pip", command, os.environ | pip_settings.NOT_QUIET)
     except InstallationFailed:
-        if not plan.is_repair:  # a tool that gives up leaves the packages whole
+        if not plan.is_repair:  # the next attempt finds any damage by itself
             UNFINISHED.unlink()
         raise
     UNFINISHED.unlink()
+
+
+def _prepare_repair(plan: Plan) -> Plan:
+    """Let damaged packages be replaced, and return a plan that does so."""
+    damaged = list_damaged_packages()
+    if not damaged:
+        return plan
+    remove_damaged_metadata()
+    return replace(plan, is_repair=True, damaged=plan.damaged.union(damaged))
 
 
 def _install_with_uv(plan: Plan) -> bool:
@@ -110,7 +125,7 @@ def _install_with_uv(plan: Plan) -> bool:
     return True
 
 
-def _require(title: str, command: Sequence[str]) -> None:
-    outcome = run_step(title, command)
+def _require(title: str, command: Sequence[str], variables: Mapping[str, str] = os.environ) -> None:
+    outcome = run_step(title, command, variables)
     if not outcome.has_succeeded:
         raise InstallationFailed(explain_failure(outcome.output))
