@@ -19,7 +19,7 @@ from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
 from app.cli.wallet import LIMIT_BYTES, account_option, find_account, get_fields, open_wallets, suggest_command, wallet
 from app.cli.wallet.preview import print_list, print_preview
-from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
+from app.cli.wallet.saved_run import SavedRun, find_holder, find_payee, go_on_options, run_options
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_node_head
 from app.run.csv_export import write_csv
@@ -224,7 +224,7 @@ def send_coins(
     is_max = not faucet and str(amount).strip().lower() == "max"
     amount = "1" if is_max else amount  # until the fee is known
     if many is not None:
-        reading = _read_many(to, many, run.read_ledger(), find_address)
+        reading = _read_many(to, many, run.read_ledger(), find_address, partial(find_holder, wallets, open_run))
         check_memo(memo)
         transfers = [replace(payment, memo=payment.memo or memo) for payment in reading.payments]
         check_fits_block(transfers, run.read_ledger())
@@ -309,12 +309,14 @@ def _build_transfer(
     return Transfer(recipient, units, memo)
 
 
-def _read_many(to: str | None, many: Path, ledger: LedgerParameters, find_address: FindAddress) -> ParsedPayments:
+def _read_many(
+    to: str | None, many: Path, ledger: LedgerParameters, find_address: FindAddress, find_plain: FindAddress
+) -> ParsedPayments:
     if to is not None:
         raise click.UsageError("Use either TO and AMOUNT, or --many FILE")
     data, name = read_data(many, LIMIT_BYTES)
     encoding = detect_encodings(data, is_prose=True)[0]
-    reading = parse_payments(to_plain_lines(data.decode(encoding)), find_address, ledger)
+    reading = parse_payments(to_plain_lines(data.decode(encoding)), find_address, ledger, find_plain)
     if reading.problems:
         check_is_plain(data, name)
     if encoding not in UNICODE:

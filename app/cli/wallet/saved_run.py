@@ -153,6 +153,11 @@ class SavedRun(NamedTuple):
         return view
 
 
+def find_holder(wallets: Wallets, open_run: Callable[[], Payments], text: str) -> Address:
+    """Resolve an address or a name, except that of a deployed contract."""
+    return wallets.find_address(text, lambda name: Holders(open_run().world).find(name))
+
+
 def find_payee(wallets: Wallets, open_run: Callable[[], Payments], text: str) -> Address:
     """Resolve an address or a name. The run is opened only for a name that the wallet doesn't know."""
 

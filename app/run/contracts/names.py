@@ -10,7 +10,7 @@ Only ``NamingHolders`` show these names. Exports, the API and lessons use plain 
 import re
 import unicodedata
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import cached_property, lru_cache
 from itertools import count
@@ -145,11 +145,20 @@ def _get_deployers(world: World) -> dict[Address, Address]:
 class ContractNames:
     """The names after one block, for one user. They are worked out when they are first needed."""
 
-    def __init__(self, world: World, head: BlockRecord, own: Collection[Address], taken: Iterable[str]) -> None:
+    def __init__(
+        self,
+        world: World,
+        head: BlockRecord,
+        own: Collection[Address],
+        taken: Iterable[str],
+        bundled: Mapping[Address, str],
+    ) -> None:
         self._world_reference = ref(world)  # the cache would keep a closed run alive
         self._head = head
         self._own = own
         self._taken = taken
+        self._bundled = bundled
+        """The names under which the scenario's own contracts are shown."""
         self._contracts: dict[Address, _Contract | None] = {}
         self._names: dict[Address, ContractName | None] = {}
 
@@ -292,6 +301,10 @@ class ContractNames:
             raise self._refuse(text, meant or tagged or named)
         return None
 
+    def find_bundled(self, text: str) -> Address | None:
+        """Return the scenario's own contract with this name."""
+        return next((address for address, name in self._bundled.items() if fold_name(name) == fold_name(text)), None)
+
     def search(self, text: str) -> list[ContractName]:
         """Return the names that contain a text, or whose symbol or source does, with or without its tag."""
         needle = fold_name(text.replace("_", " "))
@@ -313,7 +326,8 @@ class ContractNames:
         return [contract for address in addresses if (contract := self._read(address))]
 
     def _refuse(self, text: str, contracts: list[_Contract]) -> IncompleteName:
-        names = [str(self.get(contract.address)) for contract in contracts[:MAX_LISTED]]
+        addresses = [contract.address for contract in contracts[:MAX_LISTED]]
+        names = [self._bundled.get(address) or str(self.get(address)) for address in addresses]
         others = len(contracts) - len(names)
         choices = join_choices([*names, f"one of {others} more"] if others else names)
         shown = clean(text, 40)
@@ -355,9 +369,18 @@ class NamingHolders(Holders):
         if names is None:
             holders = (*self._simulated.values(), *self.elsewhere.values())
             taken = (*self.labels.values(), *(holder.name for holder in holders), ZERO_NAME)
-            names = ContractNames(world, head, self._own, taken)
+            names = ContractNames(world, head, self._own, taken, self._name_bundled())
             kept[:] = [(key, names), *kept[: _MAX_KEPT - 1]]
         return names
+
+    def _name_bundled(self) -> dict[Address, str]:
+        """Return the names of the scenario's contracts, except those that mean somebody else."""
+        preferred = set(map(fold_name, (*self.labels.values(), *self.participants.values())))
+        return {
+            address: holder.name
+            for address, holder in self._simulated.items()
+            if holder.kind == "contract" and fold_name(holder.name) not in preferred
+        }
 
     def name_contract(self, address: Address, cells: int | None = None) -> str:
         """Return a deployed contract's name, unless it has a holder or the text is for copying."""

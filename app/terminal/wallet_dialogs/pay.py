@@ -190,7 +190,8 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         raise ChainroomError(hindrance)
 
     def read(text: str) -> tuple[PaymentRequest, Sequence[str]]:
-        reading = parse_payments(text, lambda name: form.recipients.read(name, "f3")[0], app.ledger)
+        recipients = form.recipients
+        reading = parse_payments(text, lambda name: recipients.read(name, "f3")[0], app.ledger, recipients.read_holder)
         if reading.problems or not reading.payments:
             if reading.bad_line:
                 dialog.area.move_cursor((reading.bad_line - 1, 0))

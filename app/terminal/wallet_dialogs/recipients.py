@@ -132,9 +132,15 @@ class Recipients:
     def find_contract(self, text: str) -> Recipient | None:
         """Return the deployed contract with this whole name."""
         with suppress(ChainroomError):
-            if is_whole_name(text) and (address := self._read_contract(text)):
+            if address := self._read_contract(text) if is_whole_name(text) else self._find_bundled(text):
                 return Recipient(text, "contract", address)
         return None
+
+    def _find_bundled(self, text: str) -> Address | None:
+        """Return the scenario's contract with this name, unless the text may be the beginning of a recipient's."""
+        if not text or any(fold_name(other.name).startswith(fold_name(text)) for other in self.listed):
+            return None
+        return get_holders(self._app, self._app.world).contracts.find_bundled(text)
 
     def _read_contract(self, text: str) -> Address | None:
         """Raises ChainroomError if the text is only a part of a contract's name."""
@@ -150,7 +156,7 @@ class Recipients:
             return recipient, self.get_name(recipient)
         if self._is_sender(text):
             raise ChainroomError(f"{self.sender_name} is the sender. {self._advise_on_sender(text, key)}")
-        if is_whole_name(text) and (contract := self._read_contract(text)):
+        if contract := self._read_contract(text) if is_whole_name(text) else self._find_bundled(text):
             return contract, text
         if not is_address(text):
             names = {recipient.name.casefold(): recipient.name for recipient in self.listed}
@@ -169,6 +175,12 @@ class Recipients:
             raise ChainroomError(f"There is no recipient '{clean(text, 20)}'. {hint}")
         address = decode_address(text)
         return address, self.get_name(address)
+
+    def read_holder(self, text: str) -> Address:
+        """Resolve an address or a name, except that of a contract. Raises ChainroomError."""
+        if self.find(text) is None and self.find_contract(text):
+            raise ChainroomError("This is the name of a contract.")
+        return self.read(text)[0]
 
     def _advise_on_sender(self, name: str, key: str) -> str:
         """Suggest another wallet's account of the same name, since every wallet begins with the same one."""

@@ -38,6 +38,7 @@ from app.terminal.wallet_dialogs.widgets import HEAL_KEY, FeePicker, Line, Lines
 from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
+from app.terminal.widgets.run_memory import OfRun
 from app.views.wallet.balances import Balance
 from app.views.wallet.holdings import MAX, Holding, iter_splits, read_unit
 from app.views.wallet.payment_history import format_fee
@@ -136,8 +137,8 @@ class SendForm(Vertical):
     to_field = getters.query_one("#send-to", Input)
     amount_field = getters.query_one("#send-amount", Input)
     memo_field = getters.query_one("#send-memo", Input)
-    _entered_contract: Recipient | None = None
-    """The contract that the recipient's field meant when it was last read, under the name that was typed."""
+    _entered_contract: OfRun[Recipient | None] = None
+    """The contract that the recipient's field meant when it was entered, under the text that the field has now."""
     balance: Balance | None = None
     holdings: tuple[Holding, ...] = ()
     _coin_fees: tuple[FeeChoice, ...] = ()
@@ -267,16 +268,21 @@ class SendForm(Vertical):
     def _keep_contract(self) -> None:
         """Let the contract that was entered stay the recipient, even if its name no longer means it."""
         text = self.to_field.value.strip()
-        before = self._entered_contract
-        now = self.recipients.find(text) or self.recipients.find_contract(text)
-        if before is not None and before.name == text and (now is None or now.address != before.address):
-            name = get_holders(self.app, self.app.world).name_contract(before.address)
-            self.to_field.value = text = name or write_address(before.address, self.app.ledger)
-        self._entered_contract = None if self.recipients.find(text) else self.recipients.find_contract(text)
+        entered = self._entered_contract
+        if entered is None or entered.name != text:
+            self._entered_contract = None if self.recipients.find(text) else self.recipients.find_contract(text)
+            return
+        meant = self.recipients.find(text) or self.recipients.find_contract(text)
+        if meant is not None and meant.address == entered.address:
+            return
+        name = get_holders(self.app, self.app.world).name_contract(entered.address)
+        if name or meant is not None:  # a name that means nothing, as before the deployment, can stay
+            self.to_field.value = name or write_address(entered.address, self.app.ledger)
+            self._entered_contract = entered._replace(name=self.to_field.value)
 
     def _describe_recipient(self) -> Line:
         text = self.to_field.value.strip()
-        known = self.recipients.find(text) or self._entered_contract
+        known = self.recipients.find(text) or self.recipients.find_contract(text)
         if known is not None:
             short = write_short_address(known.address, self.app.ledger)
             kind = f"  {known.kind}"

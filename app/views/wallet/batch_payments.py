@@ -150,10 +150,31 @@ class _Layout(NamedTuple):
         return f"{text}. Not used: {', '.join(unused)}. To send a column as the public memo, give it the heading “memo”"
 
 
-def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
-    """Parse a text into payments and errors by line."""
+def parse_payments(
+    text: str, find_address: FindAddress, ledger: LedgerParameters, find_holder: FindAddress | None = None
+) -> ParsedPayments:
+    """Parse a text into payments and errors by line. ``find_holder`` is ``find_address`` without contracts' names.
+
+    Anybody can choose those names, so they must never spoil a list: if it can't be paid with them counting as
+    recipients wherever they stand, its layout is recognised without them.
+    """
+    reading = _try_parse(text, find_address, ledger, find_address)
+    if not reading.problems or find_holder is None:
+        return reading
+    plain = _try_parse(text, find_address, ledger, find_holder)
+    return max(reading, plain, key=_rate_result)
+
+
+def _rate_result(reading: ParsedPayments) -> tuple[bool, int, bool]:
+    """Rate how far a list was understood. One with notes got past its heading."""
+    return not reading.problems, len(reading.payments), bool(reading.notes)
+
+
+def _try_parse(
+    text: str, find_address: FindAddress, ledger: LedgerParameters, find_clue: FindAddress
+) -> ParsedPayments:
     try:
-        return _parse(text, find_address, ledger)
+        return _parse(text, find_address, ledger, find_clue)
     except csv.Error:
         return ParsedPayments((), (f"a cell has more than {csv.field_size_limit():,} characters",))
     except _UnclearList as error:
@@ -173,8 +194,9 @@ def check_fits_block(payments: Sequence[Transfer], ledger: LedgerParameters, aut
         )
 
 
-def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
-    resolve = cache(partial(_resolve, find_address=find_address))
+def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters, find_clue: FindAddress) -> ParsedPayments:
+    """Parse a text whose layout is recognised by the names that ``find_clue`` knows."""
+    resolve = cache(partial(_resolve, find_address=find_clue))
     quoted = read_rows(text, lambda cells: _has_payment(cells, resolve) or is_heading(cells[:MAX_COLUMNS]))
     rows, warnings = _split_at_stray_quotes(quoted, resolve)
     for row in rows:
@@ -186,7 +208,7 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> Pa
     if heading is not None:
         above = [row for row in rows if row.line < heading.line]
         rows = [row for row in rows if row.line > heading.line]
-        layout = _read_layout(heading, rows, resolve)
+        layout = _choose_layout(heading, rows, resolve, find_address)
         for row in above:
             if _may_be_payment(row, layout, resolve) or _may_be_payment(row, _Layout(), resolve):
                 if has_total_label(heading.cells[:1]) and any(map(NUMBER.fullmatch, heading.cells)):
@@ -381,6 +403,14 @@ def _names_amounts(row: WrittenRow) -> bool:
     """Return whether a row is a heading but for the recipients, for which banks have many words."""
     has_titles = len(_list_titles(row)) > 2 and not any(map(NUMBER.fullmatch, row.cells))
     return has_titles and not _is_marked(row) and bool(find_amounts(_list_titles(row)))
+
+
+def _choose_layout(heading: WrittenRow, rows: list[WrittenRow], resolve: Resolve, find_address: FindAddress) -> _Layout:
+    """Return the layout under a heading. If ``resolve`` knows none of its recipients, all names count."""
+    layout = _read_layout(heading, rows, resolve)
+    if any(resolve(layout.pick(_choose_reading(row, layout, resolve))[0]) for row in rows):
+        return layout
+    return _read_layout(heading, rows, cache(partial(_resolve, find_address=find_address)))
 
 
 def _read_layout(heading: WrittenRow, rows: list[WrittenRow], resolve: Resolve) -> _Layout:

@@ -23,6 +23,7 @@ from chain.ledger.actions import Call, Transfer
 from chain.ledger.multisig import build_policy
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.ledger.transaction import Transaction
+from chain.simulation.signer import Signer
 from chain.units import Address
 from chain.wallet.address import decode_address, encode_address
 from chain.wallet.derivation import derive_key
@@ -507,6 +508,24 @@ def test_the_history_has_tokens_apart_from_the_coins(do: Do, restored: str) -> N
     assert [(tokens["token"], tokens["amount"], tokens["decimals"]) for tokens in entry["tokens"]] == [("PZZ", 250, 2)]
     [row] = csv.DictReader(do("history", "--run", "pizza", "--csv", "-").splitlines()[:2])
     assert (row["change"], row["token"], row["token_change"]) == ("0", "PZZ", "2.5")
+
+
+def test_ones_own_token_is_not_paid_by_a_bare_name_and_spoils_no_list(
+    do: Do, chainroom: Chainroom, check_failure: CheckFailure, restored: str, tmp_path: Path
+) -> None:
+    payer = Payer()
+    payer.include(payer.send(Transfer(decode_address(restored), 10**10)))
+    payer.signer = Signer(derive_key(to_seed(check_phrase(WORDS))).private_key.reveal())
+    payer.address = payer.signer.address
+    payer.nonce = 0
+    token = deploy(payer, build_create(load_artifact("token"), ("Waffle", "WAF", 2, 1000)))
+    Saves(get_saves()).write("mine", build_document(Session(payer.simulation)))
+    options = ("--run", "mine", "--for", "0s", "--password-stdin", "--json")
+    for bare in "WAF", "Waffle", "WAF (token)":
+        check_failure(chainroom("wallet", "send", bare, "1", *options, stdin=PASSWORD), "whole name: Waffle (token)")
+    file = tmp_path / "list.csv"
+    file.write_text(f"Waffle (token)\nRecipient,Amount\n{TO},1\nWaffle (token),2\n")
+    assert json.loads(do("send", "--many", file, *options, stdin=PASSWORD))["to"] == [TO, encode_address(token)]
 
 
 def test_a_contract_is_paid_only_by_its_whole_name(

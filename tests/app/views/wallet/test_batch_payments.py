@@ -301,3 +301,30 @@ def test_a_recipient_called_total_is_paid(monkeypatch: pytest.MonkeyPatch) -> No
     reading = read("Name,Amount\nOmar,12\nInes,7\nTotal,19")
     assert (describe(reading.payments[-1]), reading.problems) == ("Total 19", ())
     assert "The amount must be" in read("Omar,12\nTotal,0.0000000001").problems[0]
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("Waffle (token),1", ["Waffle (token)"]),
+        ("Amount,Payee\n1,Waffle (token)", ["Waffle (token)"]),
+        ("Name,Wallet,Amount\nThe shop,Waffle (token),1", ["Waffle (token)"]),
+        ("Waffle (token)\nRecipient,Amount\nOmar,1", ["Omar"]),
+        ("Waffle (token)\nRecipient,Amount\nWaffle (token),1", ["Waffle (token)"]),
+        ("Waffle (token),Amount\nOmar,1", ["Omar"]),
+        ("Account,Payee,Amount\nWaffle (token),Omar,1\nWaffle (token),Omar,2", ["Omar", "Omar"]),
+        ("Waffle (token)\nRecipient,Amount\nOmr,1", "line 3: There is no recipient"),
+        ("Waffle (token),1\nRecipient,Amount\nOmar,1", "line 1: it looks like a payment"),
+        ("Account,Member,Amount\nWaffle (token),Omar,1", "could both be the recipients"),
+    ],
+)
+def test_a_contracts_name_can_be_paid_but_spoils_no_list(text: str, expected: list[str] | str) -> None:
+    def find_payee(name: str) -> Address:
+        return Address(b"\x77" * 20) if name == "Waffle (token)" else find_address(name)
+
+    reading = parse_payments(text, find_payee, NINE_DECIMALS, find_address)
+    if isinstance(expected, str):
+        assert expected in reading.problems[0]
+    else:
+        assert not reading.problems
+        assert [payment.recipient for payment in reading.payments] == list(map(find_payee, expected))

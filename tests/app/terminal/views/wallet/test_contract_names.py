@@ -3,6 +3,8 @@
 from pathlib import Path
 
 from app.run.contracts.calls import build_create
+from app.run.saves.starting import Source
+from app.terminal.shell.dialogs import SUBMIT_KEY
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.pay import review_and_send
@@ -10,7 +12,7 @@ from chain.contracts.library import load_artifact
 from chain.units import Address
 from chain.wallet.address import encode_address, shorten_address
 from tests.helpers.screen_tour import STRANGER
-from tests.helpers.wallet_player import Player, play_with_coins
+from tests.helpers.wallet_player import Player, play, play_with_coins
 
 
 async def deploy_waffle(player: Player) -> Address:
@@ -82,3 +84,45 @@ async def test_a_draft_keeps_its_contract_when_a_namesake_is_deployed(tmp_path: 
         await player.see(*(f"@{encode_address(token)[-4:]}" for token in (first, second)))
         form.fill("Waffle (token)", "1")
         assert "fits 2 contracts" in form.read()[1]
+
+
+async def test_a_draft_keeps_its_contracts_name_through_the_past_and_leaves_its_address_behind(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path) as player:
+        before_us = player.session.now_us
+        token = await deploy_waffle(player)
+        form = player.wallet.form
+        await player.press("s", *"Waffle (token)", "enter", "5", "escape")
+        player.session.seek(before_us)
+        await player.until(lambda: not form.holdings)
+        assert "There is no recipient 'Waffle (token)'" in form.read()[1]
+        await player.press("0")
+        await player.until(lambda: form.read()[0])
+        assert (form.to_field.value, form.read()[0].payment.recipient) == ("Waffle (token)", token)
+
+        left = player.session
+        player.app.open_run(Source("scenario", "quiet"))
+        await player.until(lambda: player.app.session not in (None, left))
+        await player.press("3", "s")
+        await player.see("There is no recipient 'Waffle (token)'")
+
+
+async def test_a_list_may_have_a_contracts_name_as_its_title(tmp_path: Path) -> None:
+    async with play_with_coins(tmp_path, (120, 36)) as player:
+        player.app.wallets.address_book.add("Syrup (token)", STRANGER)
+        await deploy_waffle(player)
+        player.wallet.form.several = "Waffle (token)\nAccount,Payee,Amount\nWaffle (token),Syrup (token),1"
+        await player.press("plus", SUBMIT_KEY)
+        review = await player.expect(ReviewDialog)
+        [payment] = review.draft.transaction.action.get_payments()
+        assert encode_address(payment.recipient) == STRANGER
+
+
+async def test_a_refusal_offers_the_name_under_which_a_bundled_contract_is_listed(tmp_path: Path) -> None:
+    async with play(tmp_path, (120, 36), ("wallet",), scenario="exchange-pool") as player:
+        await player.advance(60)
+        await player.press("3", "f")
+        await player.advance_until(lambda: player.payments and player.payments[0].state == "confirmed")
+        await player.press("s", *"USD", "enter")
+        await player.see("enter its whole name: dollar.")
+        await player.press(*"dollar", "enter", "1", "enter")
+        await player.see("dollar is a contract.")
