@@ -233,6 +233,18 @@ def test_a_healthy_eos_network_is_final_within_the_stated_wait(
     }
 
 
+def test_a_comparison_states_the_same_wait_for_finality_as_a_run(chainroom: Chainroom) -> None:
+    settings = ("producers=4", "repetitions=1", "interval=1s")
+    options = ("eos", "--nodes=4", "--until=2m", *(f"--set=consensus.{setting}" for setting in settings))
+    stopped = (
+        *options,
+        "--consensus=delegated-proof-of-stake",
+        "--set=event=[{at='1s', command='stop', where='half'}]",
+    )
+    [sentence] = re.findall(r"usually becomes final within [\d.]+ s", chainroom("run", *stopped).stdout)
+    assert sentence in chainroom("lab", "compare", *stopped).stdout
+
+
 def test_the_library_returns_halts_and_pauses_as_plain_data() -> None:
     scenario = apply_settings(load_scenario(SPLIT, "split"), ["consensus.protocol=tendermint"])
     comparison = Comparison(scenario, ("tendermint",), 1, 300 * SECOND)

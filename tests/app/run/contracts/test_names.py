@@ -4,11 +4,13 @@ import gc
 import random
 from contextlib import suppress
 from copy import copy
+from types import SimpleNamespace
 from weakref import ref
 
 import pytest
 
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_canonical
 from app.run.contracts import names as names_module
 from app.run.contracts.calls import build_create
 from app.run.contracts.names import NamingHolders
@@ -165,6 +167,17 @@ def test_a_namesake_makes_a_name_ambiguous_from_its_block_on():
     assert enter(get_names(payer, between_us), "Waffle") == first
     assert get_names(payer, between_us).name_contract(second) == ""
     assert get_names(payer, before_us).find_argument("Waffle") is None
+
+
+def test_names_follow_the_chain_when_a_block_is_replaced_at_its_height(monkeypatch):
+    payer = Payer()
+    token = deploy_token(payer, "Waffle")
+    assert get_names(payer).name_contract(token) == "Waffle (token)"
+    head = payer.world.get_canonical()
+    before = get_canonical(payer.world, 0)
+    rival = SimpleNamespace(hash=before.hash, height=head.height)  # a block of the same height without the contract
+    monkeypatch.setattr(names_module, "get_canonical", lambda *_: rival)
+    assert get_names(payer).name_contract(token) == ""
 
 
 def test_tags_grow_until_they_differ(monkeypatch):
