@@ -29,13 +29,16 @@ a live list, the cursor keeps its row until you choose one, and then stays with 
 The bottom line shows up to six keys that work at the moment. `h` lists all of them, and `ctrl+p` all commands. Outside
 fields, `ctrl+z` suspends the program, and `fg` brings it back. An `enter` that comes before you can have read a
 question is dropped, and so is one that you are still holding. The program says so. The click that gives the window its
-focus does nothing else, if your terminal reports the focus.
+focus does nothing else, if your terminal reports the focus. The wheel scrolls hidden rows, and with `shift` hidden
+columns. It never changes a value.
 
 On a Russian, Ukrainian, Greek, Hebrew, Arabic or Korean keyboard, press the key in the place of the Latin letter.
 
 ## Copying and pasting
 
-`y` copies the selected item, and `ctrl+v` pastes. On Linux, install `xclip`, or `wl-clipboard` on Wayland.
+Drag over prose, source code or the manual to select text. Elsewhere, a drag selects an item without opening it.
+`ctrl+c` copies the selected text, or else the selected item, as `y` does. It never copies recovery words or private
+keys: write them down. `ctrl+v` pastes. On Linux, install `xclip`, or `wl-clipboard` on Wayland.
 
 | where chainroom runs | copying | `ctrl+v` |
 | --- | --- | --- |
