@@ -40,6 +40,8 @@ class Spot(NamedTuple):
 
     control: str
     value: int | None = None
+    step: int = 0
+    """On an arrow beside a scale, what a click adds to the value."""
 
 
 def stand_still(part_id: str, value: float) -> float:  # noqa: ARG001  # it stands in for motion
@@ -99,6 +101,12 @@ class Sheet:
             self.put(x + 2, y, f" {cut(title, max(0, width - 6))} ", "strong" if state == "plain" else pen, part_id)
         if title and is_cursor:  # ASCII has no heavy lines
             self.put(x + 2, y, "▸", pen, part_id)
+
+    def stepper(self, x: int, y: int, text: str, pen: str, part_id: str) -> None:
+        """Draw the value of a scale between two arrows, which lower and raise it."""
+        end = self.put(x, y, f"◂ {text} ▸", pen, part_id)
+        self.canvas.put(x, y, "◂ ", pen, Spot(part_id, step=-1))
+        self.canvas.put(end - 2, y, " ▸", pen, Spot(part_id, step=1))
 
     def mark_scale(self, area: tuple[int, int, int, int], part_id: str, find_value: Callable[[int, int], int]) -> None:
         """Let the mouse drag a part in an area. ``find_value`` takes a column and a row. Call it after drawing."""

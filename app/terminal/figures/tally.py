@@ -148,7 +148,7 @@ def _draw_gauge(sheet: Sheet, figure: TallyFigure, gauge: Gauge, row: int) -> No
         sheet.put(left + width + 1, row, gauge.text, STATE_PENS[gauge.state])
         return
     sheet.put(left + filled, row, "●", "yours")
-    sheet.put(left + width + 1, row, f"◂ {gauge.text} ▸", "solid-yours" if has_cursor else "yours", gauge.id)
+    sheet.stepper(left + width + 1, row, gauge.text, "solid-yours" if has_cursor else "yours", gauge.id)
     span = drag.most - drag.least
     sheet.mark_scale((left, row, width, 1), drag.id, lambda x, _: drag.least + round((x - left) / (width - 1) * span))
 

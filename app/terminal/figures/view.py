@@ -33,6 +33,8 @@ SHIFTED_STEPS: Final = 10
 HOLD_AFTER_S = 0.35
 REPEAT_S = 0.05
 """When a part that the mouse holds is picked again, at first and then."""
+SLIP_COLUMNS: Final = 3
+"""How far the mouse may slip while it presses an answer. Whoever drags further wants to select its text."""
 HINT_LETTERS: Final = 15
 """The longest label of a button that the key line repeats."""
 ARROWS: Final = {"left": -1, "right": 1, "up": -1, "down": 1}
@@ -82,6 +84,7 @@ class FigureView(CanvasWidget):
         self._repeats = 0
         self._held: Control | None = None
         """What the mouse is down on."""
+        self._pressed_column = 0
         self._answer: tuple[str, object] | None = None
         """The id of the final answer that the mouse is down on, and what it stood for then."""
         self._scale: dict[Offset, int] = {}
@@ -316,7 +319,11 @@ class FigureView(CanvasWidget):
         }
         self.go_to(spot.control)
         control = self._held = self.control
-        if isinstance(control, Drag):
+        self._pressed_column = event.screen_x
+        if isinstance(control, Drag) and spot.step:
+            self._scale = {}
+            self.post_message(self.Touched(control.id, str(control.value + spot.step)))
+        elif isinstance(control, Drag):
             self.capture_mouse()
             self.post_message(self.Touched(control.id, str(control.value if spot.value is None else spot.value)))
         elif spot.control == COMMIT or (isinstance(control, Pick) and control.commits):
@@ -354,8 +361,8 @@ class FigureView(CanvasWidget):
         self.post_message(self.Touched(held.id, str(self._scale[nearest])))
 
     def on_mouse_up(self, event: events.MouseUp) -> None:
-        """End a drag, or the holding of a part. Give an answer that the mouse is still on."""
-        answer = self._answer
+        """End a drag, or the holding of a part. Give an answer that the mouse has stayed on."""
+        answer = self._answer if abs(event.screen_x - self._pressed_column) <= SLIP_COLUMNS else None
         self._let_go()
         spot = None if answer is None else self._find_spot(event)
         if spot is not None and self._read_answer(spot.control) == answer:

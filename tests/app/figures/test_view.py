@@ -9,13 +9,14 @@ from textual import events
 from textual.geometry import Region
 
 from app.figures.model import COMMIT, Drag, Figure, Pick, Type
+from app.figures.tally import Column, Gauge, TallyFigure
 from app.terminal.figures import layout, motion, view
 from app.terminal.figures.answers import build_answers
 from app.terminal.figures.cursor import find_neighbour
 from app.terminal.figures.layout import Button
 from app.terminal.figures.view import FigureView
 from tests.helpers.mouse import drag
-from tests.helpers.quiet_pilot import USER_TIME, wait_until
+from tests.helpers.quiet_pilot import USER_TIME, get_text, wait_until
 
 
 class Desk(Figure, frozen=True, kw_only=True, tag="desk"):
@@ -166,7 +167,29 @@ async def test_a_final_answer_is_given_by_the_release_on_its_card(stage):
         await pilot.pause()
         cells = {spot.control: cell for cell, spot in cards.map_spots().entities.items()}
         await drag(pilot, cells["0"], cells["1"])
-        await pilot.mouse_down(cards, cells["1"])
+        column, row = cells["1"]
+        await drag(pilot, (column - view.SLIP_COLUMNS - 1, row), cells["1"])
+        await pilot.mouse_down(cards, (column - view.SLIP_COLUMNS, row))
         assert not answers
         await pilot.mouse_up(cards, cells["1"])
         assert answers == {"1"}
+
+
+async def test_the_arrows_beside_a_slider_change_its_value_by_one(stage):
+    slider = FigureView(has_foot=False)
+    control = Drag(id="count", label="Blocks", key="count", value=7, least=0, most=50, text="7")
+    gauge = Gauge(id="count", label="Blocks", state="plain", share=7 / 50, text="7")
+    column = Column(id="all", label="All", state="plain", note="", segments=())
+    values = {}
+
+    def watch(message):
+        if isinstance(message, FigureView.Touched):
+            values[message.value] = None
+
+    async with (app := stage(slider)).run_test(size=(60, 14), message_hook=watch) as pilot:
+        slider.show([TallyFigure(sentence="A caption.", controls=(control,), gauges=(gauge,), columns=(column,))])
+        await pilot.pause()
+        row, line = next(found for found in enumerate(get_text(app).splitlines()) if "◂ 7 ▸" in found[1])
+        for arrow in "▸◂":
+            await pilot.click(offset=(line.index(arrow), row))
+        assert list(values) == ["8", "6"]
