@@ -15,6 +15,7 @@ from textual import events
 from textual.binding import Binding
 from textual.strip import Strip
 from textual.widgets import Input, TextArea
+from textual.widgets.input import Selection
 
 from app.terminal.widgets.internals import get_key_bindings
 
@@ -110,6 +111,16 @@ class PlainInput(Input):
         if self._is_entered and self.select_on_focus and self.selection.is_empty:
             self.select_all()
         self._is_entered = False
+
+    def on_click(self, event: events.Click) -> None:
+        """Select a word with a double click, and everything with a third click. A password shows no words."""
+        if event.chain == 2 and not self.password:
+            cursor = self.cursor_position
+            start = self.value.rfind(" ", 0, cursor) + 1
+            end = f"{self.value} ".index(" ", cursor)
+            self.selection = Selection(start, end)
+        elif event.chain > 1:
+            self.select_all()
 
     async def on_key(self, event: events.Key) -> None:
         """Run the keys of the field here: if the app ran them, letters typed later would overtake them."""

@@ -18,6 +18,17 @@ async def test_a_paste_arrives_once(stage: Any, kind: type[PlainInput]) -> None:
         assert field.value == "Omar"
 
 
+@pytest.mark.parametrize(
+    ("clicks", "is_secret", "selected"), [(2, False, "1,250"), (3, False, "1,250 CR"), (2, True, "1,250 CR")]
+)
+async def test_further_clicks_select_a_word_and_then_everything(stage, clicks, is_secret, selected):
+    field = PlainInput(password=is_secret)
+    async with stage(field).run_test() as pilot:
+        field.value = "1,250 CR"
+        await pilot.click(field, field.gutter.top_left, times=clicks)
+        assert field.selected_text == selected
+
+
 async def test_a_callback_can_intercept_a_paste(stage: Any) -> None:
     taken: list[str] = []
     field = PlainInput(take_paste=lambda text: text.startswith("{") and not taken.append(text))  # type: ignore[func-returns-value]
