@@ -24,6 +24,11 @@ def build_set_hand_in(saves: Saves, lesson_set: LessonSet, student: str) -> tupl
             if name:
                 member = f"{build_file_name(lesson.name, student)}{SUFFIX}"
                 archive.writestr(member, saves.get_entry(name).path.read_bytes())
+    return name_set_hand_in(lesson_set, student), content.getvalue()
+
+
+def name_set_hand_in(lesson_set: LessonSet, student: str) -> str:
+    """Return the name of the file."""
     first, *others = lesson_set.names
     subject = f"{first} and {len(others)} more" if others else first
-    return f"{build_file_name(subject, student)}.zip", content.getvalue()
+    return f"{build_file_name(subject, student)}.zip"

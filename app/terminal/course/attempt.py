@@ -11,6 +11,7 @@ from app.base.background import IS_POSSIBLE
 from app.base.storage.accounts import WalletAccount
 from app.course.catalogue import find_lesson_of
 from app.course.driver import LessonRun
+from app.course.homework.hand_in import name_set_hand_in
 from app.course.lesson import Lesson, Values
 from app.course.progress import Progress, is_for_each_student
 from app.course.runs import get_lesson_name, get_student
@@ -28,6 +29,7 @@ HURRY: Final = 10
 """How many times faster the clock runs after each press of enter."""
 RETRY_S = 3.0
 """Time between attempts to save a lesson after one has failed."""
+HAND_IN: Final = "Hand in this file:"
 _get_lessons: Final = per_world(dict[str, Lesson | None])
 """A run's lesson by its name; None if it could not be read."""
 
@@ -231,9 +233,21 @@ def _keep_results(app: Program, attempt: Attempt) -> None:
     if is_new and attempt.session.replay is None:
         attempt.is_saved = False
         app.attempt(lambda: _save(app, attempt))
+        _warn_of_old_hand_in(app, attempt)
     elif not attempt.is_saved and time.monotonic() >= attempt.tried_s + RETRY_S:
         with suppress(ChainroomError):  # the first failure has been reported, and the column keeps saying it
             _save(app, attempt)
+
+
+def _warn_of_old_hand_in(app: Program, attempt: Attempt) -> None:
+    """Say that the file of a set lacks the latest result, if it has been made already."""
+    student = get_student(attempt.session.simulation)
+    if not (student and attempt.lesson_set):
+        return
+    name = name_set_hand_in(attempt.lesson_set, student)
+    if (app.saves.directory / name).exists():
+        app.withdraw(lambda notice: str(notice.message).startswith(HAND_IN))
+        app.show_notice("Your zip file lacks this result. Hand in again from the lesson list.", "warning")
 
 
 def _save(app: Program, attempt: Attempt) -> None:
@@ -242,4 +256,4 @@ def _save(app: Program, attempt: Attempt) -> None:
     attempt.name = save_lesson(app.saves, attempt.session, attempt.name)
     attempt.is_saved = True
     if IS_POSSIBLE and attempt.is_complete and get_student(attempt.session.simulation) and not attempt.lesson_set:
-        app.show_notice(f"Hand in this file: {app.saves.directory / attempt.name}.json")
+        app.show_notice(f"{HAND_IN} {app.saves.directory / attempt.name}.json")

@@ -18,7 +18,7 @@ from app.course.sets import LessonSet, SetView, build_set, describe_set, resume_
 from app.course.students import read_student
 from app.run.destroying import Request, write_file
 from app.run.saves.starting import Source
-from app.terminal.course.attempt import get_attempt
+from app.terminal.course.attempt import HAND_IN, get_attempt
 from app.terminal.course.lesson import continue_lesson, open_lesson, show_course
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.program import Program
@@ -122,4 +122,4 @@ def _hand_in(app: Program, lesson_set: LessonSet, student: str) -> None:
     name, content = build_set_hand_in(app.saves, lesson_set, student)
     path = app.saves.directory / name
     write_file(path, content, Request.SAVE)
-    app.show_notice(f"Hand in this file: {path}", lasts_s=60)
+    app.show_notice(f"{HAND_IN} {path}", lasts_s=60)

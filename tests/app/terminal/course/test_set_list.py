@@ -7,6 +7,8 @@ import pytest
 from app.course.catalogue import find_lesson
 from app.course.syllabus import list_exams
 from app.terminal.course.lesson import open_lesson
+from app.terminal.course.set_list import show_set
+from app.terminal.widgets.internals import list_notifications
 from tests.helpers.learner import begin_lesson
 from tests.helpers.terminal_sets import arrive, start
 
@@ -39,6 +41,25 @@ async def test_homework_of_two_lessons_is_continued_and_handed_in(still_app, mon
         assert "Hand in this file" in learner.read_screen()
     with ZipFile(path) as archive:
         assert archive.namelist() == ["tampering Ana.json", "merkle Ana.json"]
+
+
+@pytest.mark.usefixtures("third_edition")
+async def test_a_result_after_the_hand_in_asks_for_another_one(still_app, monkeypatch) -> None:
+    async with start(still_app, monkeypatch, "tampering", "merkle", "--student", "Ana") as learner:
+        await learner.press("enter")
+        await arrive(learner, "tampering")
+        await learner.press("enter")
+        first, second, *_ = learner.attempt.lesson.step
+        await learner.commit(first.solution)
+        assert "lacks this result" not in learner.read_screen()
+        await learner.press("enter")
+        show_set(learner.app, learner.attempt.lesson_set, "Ana")
+        await learner.pilot.pause()
+        await learner.choose("Hand in")
+        assert "Hand in this file" in learner.read_screen()
+        await learner.commit(second.solution)
+        assert "lacks this result" in learner.read_screen()
+        assert not [notice for notice in list_notifications(learner.app) if "this file" in str(notice.message)]
 
 
 async def test_the_map_leads_through_an_exam_to_its_result(still_app) -> None:
