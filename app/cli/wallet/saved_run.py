@@ -154,8 +154,15 @@ class SavedRun(NamedTuple):
 
 
 def find_holder(wallets: Wallets, open_run: Callable[[], Payments], text: str) -> Address:
-    """Resolve an address or a name, except that of a deployed contract."""
-    return wallets.find_address(text, lambda name: Holders(open_run().world).find(name))
+    """Resolve an address or a name, except that of a contract."""
+
+    def find_in_run(name: str) -> Address | None:
+        holders = Holders(open_run().world)
+        address = holders.find(name)
+        holder = None if address is None else holders.get(address)
+        return None if holder and holder.kind == "contract" else address
+
+    return wallets.find_address(text, find_in_run)
 
 
 def find_payee(wallets: Wallets, open_run: Callable[[], Payments], text: str) -> Address:

@@ -58,7 +58,9 @@ class Recipients:
         if found is None and is_address(to):
             return _read_address(to)
         if found is None or self._means_absent_student(to, found):
-            raise Refusal("to", f"There is no “{to}” here. Choose a name from the list.")
+            holder = None if found is None else self._holders.get(found)
+            namesake = f", or write “{holder.name}{MARK}”" if holder and holder.kind == "person" else ""
+            raise Refusal("to", f"There is no “{to}” here. Choose a name from the list{namesake}.")
         return found
 
     def _means_absent_student(self, to: str, found: Address) -> bool:

@@ -528,6 +528,18 @@ def test_ones_own_token_is_not_paid_by_a_bare_name_and_spoils_no_list(
     assert json.loads(do("send", "--many", file, *options, stdin=PASSWORD))["to"] == [TO, encode_address(token)]
 
 
+def test_the_name_of_a_scenarios_contract_spoils_no_list(
+    do: Do, chainroom: Chainroom, restored: str, tmp_path: Path
+) -> None:
+    assert chainroom("run", "lending-market", "--until", "1s", "--save", "market").exit_code == 0
+    do("send", "Main", "50", "--faucet", "--run", "market", "--for", "60s")
+    file = tmp_path / "list.csv"
+    options = ("--run", "market", "--for", "0s", "--password-stdin", "--json")
+    for text in f"dollar\nRecipient,Amount\n{TO},1\n{TO},2\n", f"Account,Payee,Amount\ndollar,{TO},1\ndollar,{TO},2\n":
+        file.write_text(text)
+        assert json.loads(do("send", "--many", file, *options, stdin=PASSWORD))["to"] == [TO, TO]
+
+
 def test_a_contract_is_paid_only_by_its_whole_name(
     do: Do, chainroom: Chainroom, check_failure: CheckFailure, restored: str
 ) -> None:

@@ -28,7 +28,8 @@ async def test_an_absent_students_name_pays_no_simulated_person(
         await room.do("DELETE", "/class/me", room.students[1])
     await room.restart()
     for path in "payments", "previews":
-        assert (await send_as_first(room, path, "Omar"))["detail"].startswith("There is no “Omar” here.")
+        refusal = (await send_as_first(room, path, "Omar"))["detail"]
+        assert refusal == "There is no “Omar” here. Choose a name from the list, or write “Omar (simulated)”."
     offered = (await room.read_phone())["people"]
     assert "Omar (simulated)" in offered
     for to in offered:
