@@ -220,7 +220,8 @@ def build_cost(copy: StoredCopy, node: int, at_us: TimeUs) -> tuple[NamedValue, 
     refused = len(list_refused(copy))
     broken = sum(not copy.get_opinion(index).is_linked for index in range(len(copy.blocks)))
     count = len(copy.blocks)
-    later = "until you mine again" if refused and not broken and copy.can_mine() else ""
+    can_mine_on = copy.can_mine() and copy.find_broken() is not None
+    later = "until you mine again" if can_mine_on and not broken else ""
     fields = [
         NamedValue("refused", "refused", f"{refused} of {plural(count, 'block')}", "bad" if refused else "good"),
         NamedValue(

@@ -8,10 +8,13 @@ from app.terminal.shell.menu import MenuScreen
 from app.terminal.views.contracts.desk import ABSENT
 from app.terminal.views.explorer.tampering import TamperPage
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import read_location
 from chain.ledger.actions import Create, Transfer
 from chain.simulation import commands
 from chain.units import COIN, Address
+from tests.helpers.mouse import turn_wheel
+from tests.helpers.quiet_pilot import in_menu
 from tests.helpers.wallet_player import play_with_coins
 
 STRANGER = Address(bytes(range(20)))
@@ -193,6 +196,23 @@ async def test_choosing_a_field_holds_the_newest_block(tmp_path):
         block = view.get_subject()
         await mine(player)
         assert view.get_subject() == block
+
+
+async def test_scrolling_its_transactions_holds_the_newest_block(start_still):
+    async with start_still((80, 24), views=("network", "chain")) as (app, pilot):
+        await pilot.press(*in_menu("traffic 8/s"), "2", "v")
+        app.play(60)
+        await pilot.pause()
+        view = app.get_view()
+        await turn_wheel(pilot, view.query_one(VirtualTable))
+        block = view.get_subject()
+        app.play(60)
+        await pilot.pause()
+        assert view.get_subject() == block
+        await pilot.press("shift+tab", "end")
+        app.play(60)
+        await pilot.pause()
+        assert view.get_subject().key == app.world.get_canonical(app.session.cursor_us).hash
 
 
 async def test_a_call_form_stays_with_a_contract_that_a_reorganisation_removes(tmp_path):

@@ -87,6 +87,10 @@ class ChainView(Panels, View):
                 yield MerkleTree(classes="panel")
         yield Overview(classes="panel")
 
+    def on_mount(self) -> None:
+        """Stay on a block whose transactions the user scrolls."""
+        self.watch(self._transactions, "scroll_y", self._hold_if_scrolled, init=False)
+
     # Display ---------------------------------------------------------------------------------------------------------
 
     def show(self, session: Session) -> None:
@@ -172,7 +176,9 @@ class ChainView(Panels, View):
         from app.terminal.views.explorer.tampering import TamperPage
         from app.views.explorer.tampering import suggest_block
 
-        named = None if self.aim is None else self.aim.item
+        is_on_payment = self._transactions.has_focus or self._merkle.has_focus
+        selected = self.get_focused_entity() if is_on_payment else None
+        named = selected if self.aim is None else self.aim.item
         block = self._chosen
         if named is not None and named.kind == "block":
             block = get_block(self.app.world, named.key, self.app.run_shown.cursor_us)
@@ -222,6 +228,10 @@ class ChainView(Panels, View):
         """Highlight the Merkle path of the selected transaction, and stay on its block."""
         self.hold_block()
         self._merkle.show(self._merkle.levels, message.row)
+
+    def _hold_if_scrolled(self, row: float) -> None:
+        if row:
+            self.hold_block()
 
     @on(FieldList.FieldChosen)
     def hold_block(self) -> None:

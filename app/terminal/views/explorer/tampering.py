@@ -75,6 +75,8 @@ class TamperPage(Panels, RunScreen):
     _head: OfRun[BlockRecord | None] = None
     """The node's head when the copy was made."""
     _is_mining = False
+    _is_on_fields = False
+    """Whether the fields were used after the figure. A button takes the focus from either."""
 
     def __init__(self, block: Hash, node: int = 0, payment: Hash | None = None) -> None:
         """``payment`` is the one to begin with."""
@@ -170,10 +172,10 @@ class TamperPage(Panels, RunScreen):
         copy = self._copy
         if copy is None:
             return ""
-        if self._fields.has_focus:
+        if self._is_on_fields:
             return self._fields.fields[self._fields.cursor].key
         edited = copy.records[0].height
-        if self._chain.has_focus and self._height != edited:
+        if self._height != edited:
             resync = name_key("tamper.resync")
             self.app.show_notice(f"You have changed block {edited}. To change another, press {resync} first.")
             return ""
@@ -252,6 +254,8 @@ class TamperPage(Panels, RunScreen):
 
     def on_descendant_focus(self) -> None:
         """Select the block that the figure's cursor has moved to."""
+        if self._fields.has_focus or self._chain.has_focus:
+            self._is_on_fields = self._fields.has_focus
         copy = self._copy
         figures = (figure for figure in self._chain.figures if isinstance(figure, BlocksFigure))
         wagons = (wagon for figure in figures for wagon in figure.wagons)

@@ -248,6 +248,28 @@ async def test_tampers_with_a_block_by_mouse(opened: Opened) -> None:
         assert isinstance(app.screen, TamperPage)
 
 
+async def test_tampering_acts_on_the_selected_payment_block_and_field_also_by_button(start_still: Any) -> None:
+    async with start_still((120, 36), seconds=150, views=("network", "chain")) as (app, pilot):
+        record = get_node_head(app.world, 0, app.session.cursor_us).parent
+        while len(record.block.transactions) < 2:
+            record = record.parent
+        await press(app, pilot, "2")
+        view = app.home.get_view()
+        view.choose(record)
+        view._transactions.focus()
+        await press(app, pilot, "down", "t", "enter")
+        assert "“amount” of payment 2" in get_text(app)
+        await press(app, pilot, *"99", "enter", "right")
+        await pilot.click("#tamper-drop")
+        await pilot.pause()
+        assert f"You have changed block {record.height}." in get_text(app)
+        assert "removed" not in get_text(app)
+        await pilot.click(offset=app.find_text("gas limit"))
+        await pilot.click("#tamper-edit")
+        await pilot.pause()
+        assert "Edit “gas limit”" in get_text(app)
+
+
 async def test_tampers_on_the_figure_which_follows_the_run_until_an_edit(start_still: Any) -> None:
     async with start_still((80, 24), seconds=150, views=("network", "chain")) as (app, pilot):
 
