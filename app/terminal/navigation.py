@@ -147,7 +147,7 @@ class NavigableProgram(WalletProgram):
             searches = () if self.screen.is_modal else (partial(list_offers, self), partial(read_fault, self))
             screen = MenuScreen(menu, pointer, group, *searches)
             screen.when_closed = partial(self.input_queue.call_at_rest, partial(self.release_aim, take_aim(self)))
-            self.push_screen(screen, self._run_entry)
+            self.push_screen(screen, partial(self._run_entry, self.pressed_s))
 
     def choose_entry(self, title: str) -> None:
         """Do what an entry of the menu does."""
@@ -155,7 +155,7 @@ class NavigableProgram(WalletProgram):
         from app.terminal.shell.menu import find_entries
 
         for entry in find_entries([build_menu(self)], title)[:1]:
-            self._run_entry(partial(self.show_notice, entry.obstacle) if entry.obstacle else entry.act)
+            self.call_later(partial(self.show_notice, entry.obstacle) if entry.obstacle else entry.act)
 
     def suggests(self, command_id: str) -> bool:
         """Don't suggest the first steps of the wallet to someone who has stored one."""
@@ -168,8 +168,10 @@ class NavigableProgram(WalletProgram):
         explain = OBSTACLES.get(command_id)
         return "" if explain is None or self.session is None else explain(Situation(self, screen, item))
 
-    def _run_entry(self, act: Callable[[], object] | None) -> None:
+    def _run_entry(self, opened_s: float, act: Callable[[], object] | None) -> None:
+        """Do what was chosen. Warnings from before the menu go, since this may be the remedy that they advise."""
         if act is not None:
+            self.withdraw(lambda notice: notice.severity == "warning" and notice.raised_at < opened_s)
             self.call_later(act)  # when the menu has closed
 
     def action_choose_theme(self) -> None:

@@ -29,8 +29,9 @@ def copy_text(app: Program, text: str, what: str) -> None:
 
 def _report(app: Program, named: str, copy: Copy) -> None:
     app.copied_s = -inf if copy.is_certain else read_time_s()
-    doubt = f"{PROBABLY_COPIED} {named}. If pasting doesn't work, copy again to see the full text. {copy.advice}"
-    app.show_notice(f"Copied {named}." if copy.is_certain else doubt.strip(), is_answer=True)
+    named = named if named.endswith((".", "?", "!")) else f"{named}."
+    doubt = f"{PROBABLY_COPIED} {named} If pasting doesn't work, copy again to see the full text. {copy.advice}"
+    app.show_notice(f"Copied {named}" if copy.is_certain else doubt.strip(), is_answer=True)
 
 
 def show_text(app: Program, text: str) -> None:

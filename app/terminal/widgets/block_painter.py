@@ -185,7 +185,9 @@ class StripPainter:
                 self._draw_block(block)
         if GAP in plan.heights:
             self._draw_gap()
-        if self._picture.intake is not None and self._top in plan.heights:
+        if self._top not in plan.heights:
+            self._draw_later(in_view)
+        elif self._picture.intake is not None:
             self._draw_intake(self._picture.intake)
         unseen = [chain for chain in self._picture.followers if self._is_forked and not self._draw_followers(chain)]
         if self._picture.undone in self._ends:
@@ -240,6 +242,17 @@ class StripPainter:
                 text = f"+{count}".center(plan.pitch, "┄")
                 end = self._canvas.put(self._get_left(GAP) - 1, self._get_middle(lane), text, "muted")
                 self._ends |= dict.fromkeys((block.block for block in blocks), end)
+
+    def _draw_later(self, in_view: list[ChainBlock]) -> None:
+        """Count the blocks of the chain that follow the last one in view, so that it isn't taken for the newest."""
+        last = self.plan.heights[-1]
+        for block in in_view:
+            if block.height == last and self._lanes[block.block] == 0 and (count := self._tips[0].height - last):
+                end = self._ends[block.block]
+                text = f"┄+{count}"
+                self._canvas.put(
+                    end, self._get_middle(0), text if end + len(text) <= self._canvas.width else "┄", "muted"
+                )
 
     def _draw_intake(self, intake: Intake) -> None:
         """Draw the next block, and the mempool in the lane that its node follows."""

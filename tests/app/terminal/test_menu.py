@@ -125,6 +125,15 @@ async def test_a_payment_offers_only_what_can_be_done_with_it(tmp_path: Path, mo
         assert "Follow the payment" not in list_titles(app)
 
 
+async def test_a_warning_goes_when_an_entry_is_chosen_but_not_when_the_menu_is_left(start_still: Any) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        app.show_notice("Search the menu.", "warning")
+        await pilot.press("M", "escape")
+        assert "Search the menu." in app.get_text()
+        await pilot.press(*in_menu("Bookmark"))
+        assert "Search the menu." not in app.get_text()
+
+
 async def test_a_right_click_selects_a_node_and_offers_its_commands(start_still: Any) -> None:
     async with start_still((80, 24)) as (app, pilot):
         picture = app.screen.query_one(NetworkMap)

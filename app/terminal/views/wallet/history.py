@@ -133,7 +133,7 @@ class PaymentHistory(PaymentRows):
         def keep(values: Values) -> None:
             labels.set_transaction_label(payment.id, values["label"])
 
-        privacy = SEEN_BY_AUDIENCE if self.app.is_presenting else "Only you can see this note."
+        privacy = SEEN_BY_AUDIENCE if self.app.is_presenting else "This note stays on this computer, unencrypted."
         named = clean(name_payment(payment, get_holders(self.app, self.app.payments.world)), 80)
         subject = f"{named}, sent at {format_clock_seconds(payment.time_us)}"
         lead = f"{subject}\n\n{privacy} It is exported with your other labels. To remove it, clear the field."

@@ -23,7 +23,7 @@ MENU: Final[tuple[Choice, ...]] = (
     ),
     Choice("", "History"),
     Choice("filter", "Search history", "find payments by state, name, memo or amount"),
-    Choice("label", "Label", "add a note that only you can see"),
+    Choice("label", "Label", "add a note that stays on this computer"),
     Choice(
         "export_csv",
         "Export the payments",

@@ -60,6 +60,14 @@ def draw(picture: ChainPicture, width: int, height: int) -> list[str]:
     return ["".join(row) for row in canvas.rows]
 
 
+def test_a_strip_that_holds_an_old_block_counts_the_later_ones() -> None:
+    blocks = make_chain(high=830)
+    canvas = Canvas(76, 6)
+    StripPainter(ChainPicture(blocks), compute_lanes(blocks), canvas, Viewpoint(selected=blocks[1], first=800)).paint()
+    last = max(int(entity[1:]) for entity in canvas.entities.values())
+    assert f"┄+{830 - last}" in "".join(map("".join, canvas.rows))
+
+
 def make_split(high: int) -> ChainPicture:
     """Two nodes are left on a branch with the user's payment, while the others go on to ``high``."""
     *blocks, first, second, _ = make_chain(high=high, rival="pending")
