@@ -155,7 +155,7 @@ class NavigableProgram(WalletProgram):
         from app.terminal.shell.menu import find_entries
 
         for entry in find_entries([build_menu(self)], title)[:1]:
-            self.call_later(partial(self.show_notice, entry.obstacle) if entry.obstacle else entry.act)
+            self._run_entry(self.pressed_s, partial(self.show_notice, entry.obstacle) if entry.obstacle else entry.act)
 
     def suggests(self, command_id: str) -> bool:
         """Don't suggest the first steps of the wallet to someone who has stored one."""
