@@ -7,6 +7,7 @@ what it gets, so that one is used only where it can do no harm.
 
 import asyncio
 from collections.abc import Callable
+from functools import partial
 from typing import Final, NamedTuple
 
 from textual import events
@@ -19,6 +20,7 @@ from app.terminal.shell.accessibility import is_field, takes_letters
 from app.terminal.shell.input_decoder import build_paste
 from app.terminal.shell.presses import PressGuard
 from app.terminal.shell.window_focus import WindowFocus
+from app.terminal.widgets.workers import start_worker
 
 PASTE_KEY: Final = "your terminal's key, usually ctrl+shift+v" if IS_POSSIBLE else "ctrl+v"
 HOW_TO_PASTE: Final = f"press {PASTE_KEY} (cmd+v on a Mac)."
@@ -51,7 +53,7 @@ class Clipboards:
         App.copy_to_clipboard(self._app, text)
         self._losses = self._focus.losses
         if system_clipboard.can_write():
-            self._app.run_worker(self._write(text, report), group="clipboard")
+            start_worker(self._app, partial(self._write, text, report), group="clipboard")
         else:
             report(Copy(is_certain=False))
 
