@@ -5,8 +5,9 @@ behind it.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
+from typing import Any, Final, NamedTuple, Protocol, cast
 
+from textual.app import App
 from textual.binding import Binding
 from textual.dom import DOMNode
 from textual.keys import key_to_character
@@ -29,13 +30,20 @@ from app.base.entities import Entity
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.widgets.internals import list_bindings
 
-if TYPE_CHECKING:
-    from app.terminal.shell.program import Program
-
 MOVING: Final = ("up", "down", "left", "right", "home", "end", "pageup", "pagedown", "tab", "shift+tab", "escape")
 """Keys of widgets that only move the selection or the focus."""
 _REGISTERED: Final = frozenset(list_ids())
 Bindings = dict[str, tuple[DOMNode, Binding]]
+
+
+class _Judge(Protocol):
+    """What this module needs of the program, which imports it."""
+
+    def find_obstacle(self, screen: Screen[Any], command_id: str, item: Entity | None) -> str:
+        """Return why a command can't be used now; empty if it can."""
+
+    def offers(self, command_id: str | None) -> bool:
+        """Return whether to show a command. Fingers need no letters; not all protocols let a node propose a block."""
 
 
 class Available(NamedTuple):
@@ -100,7 +108,7 @@ def resolve_commands(
     homes = {binding.id: node for node in list_nodes(screen) for binding in list_bindings(node)}
     scopes = {spec.scope: homes[spec.id] for spec in COMMANDS if spec.id in homes}
     items = _list_items(screen, selected)
-    app = cast("Program", screen.app)
+    app = cast(_Judge, screen.app)
     return [
         _resolve(spec, scopes[spec.scope], bindings, app.find_obstacle(screen, spec.id, _find_item(spec.id, items)))
         for spec in specs
@@ -169,7 +177,7 @@ def explain_key(screen: Screen[Any], key: str, selected: Callable[[], Entity | N
     command_id = binding.id
     item = _find_item(command_id, _list_items(screen, selected())) if command_id in KINDS else None
     if item is not None or command_id not in KINDS:
-        return cast("Program", screen.app).find_obstacle(screen, command_id, item)
+        return cast(_Judge, screen.app).find_obstacle(screen, command_id, item)
     named = [kind for kind in KINDS[command_id] if kind != "real"]  # those are blocks and transactions, too
     kinds = " or ".join(f"an {kind}" if kind[0] in "aeiou" else f"a {kind}" for kind in named)
     return f"“{get_command(command_id).title}” needs {kinds}. Select one, then press {format_key(key)}."
@@ -180,7 +188,7 @@ def find_key(screen: Screen[Any], command_id: str) -> str:
     return format_key(_find_working_key(get_command(command_id), find_bindings(screen)))
 
 
-def describe_way(app: "Program", command_id: str) -> str:
+def describe_way(app: App[Any], command_id: str) -> str:
     """Return what follows "press" on the top page, for a global command or one of a numbered view."""
     return _describe_way([screen for screen in app.screen_stack if not screen.is_modal], get_command(command_id))
 
