@@ -37,13 +37,21 @@ def can_write() -> bool:
 
 def is_users() -> bool:
     """Return whether it certainly is. tmux and screen may be attached from another computer since they were started."""
-    return can_write() and not _is_any_set(_MULTIPLEXERS)
+    is_xwaylands = needs_wayland_tool() and lacks_tool()
+    return can_write() and not _is_any_set(_MULTIPLEXERS) and not is_xwaylands
 
 
 def lacks_tool() -> bool:
-    """Return whether this is a desktop on which none of pyperclip's tools is installed."""
-    tools = (tool for desktop, names in _TOOLS.items() if os.environ.get(desktop) for tool in names)
+    """Return whether this is a desktop whose clipboard none of the installed tools reaches."""
+    desktops = ("WAYLAND_DISPLAY",) if needs_wayland_tool() else _DESKTOPS
+    tools = (tool for desktop in desktops if os.environ.get(desktop) for tool in _TOOLS[desktop])
     return can_write() and not _has_own_clipboard() and not any(map(shutil.which, tools))
+
+
+def needs_wayland_tool() -> bool:
+    """Return whether X11's tools would use XWayland's own clipboard, which only GNOME keeps equal to the desktop's."""
+    is_gnome = "GNOME" in os.environ.get("XDG_CURRENT_DESKTOP", "").upper()
+    return bool(os.environ.get("WAYLAND_DISPLAY")) and not is_gnome
 
 
 def write(text: str) -> bool:
@@ -52,7 +60,7 @@ def write(text: str) -> bool:
 
 
 def read() -> bytes | None:
-    """Return the clipboard's text in UTF-8, or None if it can't be read. Takes up to ``PATIENCE_S``."""
+    """Return the clipboard's text in UTF-8, within ``PATIENCE_S``. Without a text, most tools fail: that gives None."""
     return _ask_process("read", b"")
 
 

@@ -63,6 +63,14 @@ def _make_safe(text: str, limit: int) -> str:
     return "".join(kept)
 
 
+def find_invisible(text: str) -> int | None:
+    """Return the index of the first character that has no shape and is no space, such as a direction mark."""
+    for index, char in enumerate(text):
+        if char in _INVISIBLE or (unicodedata.category(char) in ("Cc", "Cf") and char not in _SPACES):
+            return index
+    return None
+
+
 def clean_lines(text: str) -> str:
     """Return ``text`` without unsafe characters, with all of its lines in full."""
     return "\n".join(clean(line, limit=2 * len(line)) for line in text.split("\n"))

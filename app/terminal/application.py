@@ -32,6 +32,7 @@ from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
+from app.terminal.widgets.internals import is_modifier
 from app.terminal.widgets.phase import Phase
 from app.terminal.widgets.prose import PROSE_CELLS
 from app.terminal.widgets.top_line import remove_top_line, show_top_line
@@ -143,6 +144,8 @@ class ChainroomApp(NavigableProgram):
         """Hand the user's input to the delivery. It also resets the timer that locks the wallet."""
         if not isinstance(event, events.InputEvent | events.Paste) or event.is_forwarded:
             await super().on_event(event)
+            return
+        if isinstance(event, events.Key) and is_modifier(event.key):
             return
         if self.session is not None and isinstance(event, events.Key | events.MouseDown | events.Paste):
             self.wallets.touch()

@@ -17,14 +17,11 @@ they have read while a run was still being computed up to its moment.
 
 import time
 from collections.abc import Awaitable, Callable
-from functools import partial
 from typing import TYPE_CHECKING
 
 from textual import events
-from textual.geometry import Offset
 from textual.widget import Widget
 
-from app.terminal.shell.pointer import RIGHT_BUTTON, select_at
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.widgets.internals import list_screens
@@ -80,15 +77,8 @@ class Delivery:
         is_escape = isinstance(event, events.Key) and event.key == "escape"
         if is_escape and wait is not None and (app.waits.is_saving or not app.screen.is_modal):
             wait.is_cancelled = True
-        elif not (isinstance(event, events.MouseDown | events.MouseUp) and event.button == RIGHT_BUTTON):
+        else:
             app.input_queue.put(event)
-        elif isinstance(event, events.MouseDown):
-            app.input_queue.call(partial(self._click, event, partial(select_at, app)))
-            app.input_queue.call(partial(self._click, event, app.action_menu))
-
-    async def _click(self, press: events.MouseDown, act: Callable[[Offset], None]) -> None:
-        if not await self._app.window_focus.is_returning(press):
-            act(press.screen_offset)
 
     def send_tick(self, tick: "Callable[[Session], None]") -> None:
         """Let the clock act on the run."""

@@ -17,7 +17,7 @@ from app.base.entities import Entity
 from app.base.models import Explanation
 from app.terminal.main_screen import MainScreen
 from app.terminal.obstacles import OBSTACLES, Situation
-from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.copy_notices import copy_text
 from app.terminal.shell.keys_in_force import list_nodes
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.internals import list_bindings
@@ -139,13 +139,15 @@ class NavigableProgram(WalletProgram):
     ) -> None:
         from app.terminal.aiming import take_aim
         from app.terminal.palette import list_offers, read_fault
+        from app.terminal.shell.forms import Dialog
         from app.terminal.shell.menu import MenuScreen
 
         if isinstance(self.screen, MenuScreen):
             self.screen.dismiss()
         elif self.session is not None and (menu := build(self)).group:
             searches = () if self.screen.is_modal else (partial(list_offers, self), partial(read_fault, self))
-            screen = MenuScreen(menu, pointer, group, *searches)
+            is_over_secret = isinstance(self.screen, Dialog) and self.screen.has_secret
+            screen = MenuScreen(menu, pointer, group, *searches, is_over_secret=is_over_secret)
             screen.when_closed = partial(self.input_queue.call_at_rest, partial(self.release_aim, take_aim(self)))
             self.push_screen(screen, partial(self._run_entry, self.pressed_s))
 

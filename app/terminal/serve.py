@@ -21,7 +21,7 @@ from app.run.saves.saved_classes import (
 )
 from app.run.session import Session
 from app.server.addresses import find_addresses
-from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.copy_notices import copy_text
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.own_run import adopt, open_own

@@ -45,8 +45,8 @@ async def test_a_paste_arrives_once_and_a_copy_reaches_the_clipboard(desktop: Pa
         await page.goto(f"{host.url}#scenario=quiet&view=wallet")
         await see(page, "You don't have a wallet yet")
 
-        # A password that was pasted in an earlier release is stored doubled.
-        await load_wallet(page, tmp_path / "Maya", PHRASE, 2 * PASSWORD)
+        # A password that was pasted in an earlier release is stored doubled, with a space for two line breaks.
+        await load_wallet(page, tmp_path / "Maya", PHRASE, 2 * f"{PASSWORD} ")
         address = Keystore(tmp_path / "Maya").get_account(0).address_text
         await see(page, "Maya · locked")
         await press(page, "l")
@@ -54,7 +54,9 @@ async def test_a_paste_arrives_once_and_a_copy_reaches_the_clipboard(desktop: Pa
         await paste(page, PASSWORD[:-1])
         await press(page, "Enter")
         await see(page, "That is not the password")
-        await paste(page, PASSWORD)
+        await press(page, "Tab")
+        await page.mouse.click(*await locate(page, "of this wallet", 3), button="right")
+        await paste(page, f"{PASSWORD}\n\n")  # as after a triple click. The menu's Paste does the same
         await see(page, "•" * len(PASSWORD))
         await press(page, "Enter")
         await see(page, "Maya · unlocked")

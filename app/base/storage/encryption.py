@@ -22,7 +22,7 @@ from nacl.secret import SecretBox
 from nacl.utils import random as random_bytes
 
 from app.base.storage.errors import DamagedFile, StorageError, WrongPassword
-from app.base.storage.passwords import encode_password
+from app.base.storage.passwords import PastedSecret, encode_password
 from chain.wallet.secret import Secret
 
 _BOX_STEP: Final = 512
@@ -69,10 +69,11 @@ def open_box(vault: Mapping[str, Any], password: Secret[str], where: Path) -> tu
 
 
 def _iter_candidates(password: Secret[str]) -> Iterator[Secret[str]]:
-    """Yield the password, and in a browser tab its double: up to 0.12.0, a pasted one arrived there twice."""
-    yield password
+    """Yield the password, and what earlier versions made of the same paste. Up to 0.12.0, a tab got it twice."""
+    readings = [password, password.former] if isinstance(password, PastedSecret) else [password]
+    yield from readings
     if sys.platform == "emscripten":
-        yield Secret(2 * password.reveal())
+        yield from (Secret(2 * reading.reveal()) for reading in readings)
 
 
 def check_vault(vault: Mapping[str, Any], where: Path) -> tuple[bytes, bytes, Cost]:

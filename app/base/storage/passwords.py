@@ -21,6 +21,17 @@ _CHECKED: Final = 24, 72
 _EXPECTED: Final = ("chainroom", "blockchain", "bitcoin", "ethereum", "satoshi", "wallet", "passwort", "contraseña")
 
 
+class PastedSecret(Secret[str]):
+    """A pasted password or passphrase, in which versions up to 0.13.0 read line breaks at the ends as spaces."""
+
+    __slots__ = ("former",)
+
+    def __init__(self, value: str, former: str) -> None:
+        super().__init__(value)
+        self.former = Secret(former)
+        """What those versions made of the same paste."""
+
+
 def check_password(password: Secret[str]) -> None:
     """Check a password's strength. Raises WeakPassword with the reason, but never the password."""
     if reason := _find_weakness(password):

@@ -309,7 +309,7 @@ class FigureView(CanvasWidget):
     def on_mouse_down(self, event: events.MouseDown) -> None:
         """Pick a part, or take hold of it. A final answer waits for the release."""
         self._let_go()
-        spot = self._find_spot(event)
+        spot = self._find_spot(event.get_content_offset(self))
         if spot is None:
             return
         self._digits = ""
@@ -335,10 +335,17 @@ class FigureView(CanvasWidget):
             self.capture_mouse()
             self._repeater = self.set_timer(HOLD_AFTER_S, self._repeat)
 
-    def _find_spot(self, event: events.MouseEvent) -> Any:
-        """Return the spot under the mouse, if its control can be used."""
+    def has_field_at(self, cell: Offset) -> bool:
+        spot = self._find_spot(cell)
+        return spot is not None and isinstance(self._controls.get(spot.control), Type)
+
+    def enter_field_at(self, cell: Offset) -> None:
+        self.go_to(self._find_spot(cell).control)
+
+    def _find_spot(self, cell: Offset | None) -> Any:
+        """Return the spot in a cell of the content, if its control can be used."""
         self.canvas.entities = self.map_spots().entities
-        spot = self.get_entity_at(event)
+        spot = None if cell is None else self.get_entity(*cell)
         return spot if spot is not None and spot.control in self.list_stops() else None
 
     def _read_answer(self, control_id: str) -> tuple[str, object]:
@@ -364,7 +371,7 @@ class FigureView(CanvasWidget):
         """End a drag, or the holding of a part. Give an answer that the mouse has stayed on."""
         answer = self._answer if abs(event.screen_x - self._pressed_column) <= SLIP_COLUMNS else None
         self._let_go()
-        spot = None if answer is None else self._find_spot(event)
+        spot = None if answer is None else self._find_spot(event.get_content_offset(self))
         if spot is not None and self._read_answer(spot.control) == answer:
             self.move_to(spot.control)
             self.action_enter()

@@ -14,16 +14,14 @@ nothing of that                            says how to quit, and how to copy
 
 from typing import Final
 
-from textual.widget import Widget
-
 from app.terminal.shell.accessibility import is_field
-from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.copy_notices import copy_text
 from app.terminal.shell.keys_in_force import find_key
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.lines import LinesWidget
-from app.terminal.widgets.selecting import SECRET, Selecting
+from app.terminal.widgets.selecting import Selecting, is_secret
 
 COPY_KEYS: Final = ("ctrl+c", "super+c")
 CUT_KEY: Final = "ctrl+x"
@@ -38,16 +36,18 @@ def handle_copy_key(app: Program, key: str) -> bool:
     screen = app.screen
     if not (key and isinstance(screen, Selecting)):
         return False
+    if key not in COPY_KEYS:
+        screen.forget_pointed()
     field = screen.focused if is_field(screen.focused) else None
     if key in COPY_KEYS and (text := screen.get_selected_text()):
-        if any(map(_is_secret, screen.selections)):
+        if screen.is_text_secret:
             app.show_notice(WRITE_DOWN)
         else:
             copy_text(app, text, "the selected text")
         return True
     if field is not None or not screen.selections:
         screen.forget_text()
-    if key in (*COPY_KEYS, CUT_KEY) and field is not None and _is_secret(field):
+    if key in (*COPY_KEYS, CUT_KEY) and field is not None and is_secret(field):
         app.show_notice(WRITE_DOWN)
         return True
     if key not in COPY_KEYS or (field is not None and field.selected_text and not getattr(field, "password", False)):
@@ -55,10 +55,6 @@ def handle_copy_key(app: Program, key: str) -> bool:
     if not _copy_item(app, screen):
         app.show_notice(_explain_nothing(screen))
     return True
-
-
-def _is_secret(widget: Widget) -> bool:
-    return any(node.has_class(SECRET) for node in widget.ancestors_with_self)
 
 
 def _copy_item(app: Program, screen: Selecting) -> bool:
@@ -84,7 +80,7 @@ def _copy_item(app: Program, screen: Selecting) -> bool:
 
 
 def _explain_nothing(screen: Selecting) -> str:
-    if any(widget.region for widget in screen.query(f".{SECRET}")):
+    if screen.shows_secret:
         return WRITE_DOWN
     key = find_key(screen, "thing.copy")
     return f"ctrl+q quits. {key} copies the selected item." if key else "ctrl+q quits."

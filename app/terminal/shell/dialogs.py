@@ -15,8 +15,8 @@ from app.base.models import Choice
 from app.base.search import Terms, search
 from app.base.storage.import_export import propose_path, write_text
 from app.base.text import clean, fit
-from app.terminal.shell.clipboard import PROBABLY_COPIED
-from app.terminal.shell.clipboards import Copy
+from app.terminal.shell.clipboard_access import Copy
+from app.terminal.shell.copy_notices import PROBABLY_COPIED
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
 from app.terminal.widgets.description import Description
 from app.terminal.widgets.filtering_list import NOTHING_FOUND

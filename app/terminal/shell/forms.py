@@ -25,6 +25,7 @@ from textual.widgets import Button, Input, Label, Select, Static, TextArea
 
 from app.base.commands import COMMANDS, GLOBAL, MENU, get_command, get_key
 from app.base.models import Explanation
+from app.base.storage.passwords import PastedSecret
 from app.base.text import clean, list_offers
 from app.run.advice import explain_mistake
 from app.terminal.shell.accessibility import takes_letters
@@ -66,6 +67,30 @@ class SecretInput(PlainInput):
 
     def __init__(self, **options: Any) -> None:
         super().__init__(password=True, **{"select_on_focus": False} | options)
+        self._paste: PastedSecret | None = None
+        """The latest paste that earlier versions read differently."""
+
+    def read_paste(self, text: str) -> str:
+        """Also keep the reading of versions up to 0.13.0, with which a wallet may have been made."""
+        line = super().read_paste(text)
+        former = " ".join(text.splitlines())
+        self._paste = PastedSecret(line, former) if line and line != former else None
+        return line
+
+    def watch_value(self, value: str) -> None:
+        """Forget a paste together with the text."""
+        super().watch_value(value)
+        if not value:
+            self._paste = None
+
+    def read(self) -> Secret[str]:
+        """Return the content. If earlier versions would have had another one, it is a ``PastedSecret``."""
+        if self._paste is not None:
+            pasted = self._paste.reveal()
+            former = self._paste.former.reveal()
+            if pasted in self.value and former not in self.value:
+                return PastedSecret(self.value, self.value.replace(pasted, former))
+        return Secret(self.value)
 
     def action_copy(self) -> None:
         """Keep secrets off the clipboard."""
@@ -121,8 +146,7 @@ class Field(Horizontal):
 
     def read(self) -> str | Secret[str]:
         """Return the field's value."""
-        value = str(self.control.value)
-        return Secret(value) if isinstance(self.control, SecretInput) else value.strip()
+        return self.control.read() if isinstance(self.control, SecretInput) else str(self.control.value).strip()
 
 
 class FormButton(KeyButton):
@@ -427,6 +451,11 @@ class Dialog(Modal[Any]):
     def is_question(self) -> bool:  # type: ignore[override]
         """Whether the form has only buttons."""
         return all(isinstance(entry, Button) for entry in self.form.query(".entry"))
+
+    @property
+    def has_secret(self) -> bool:
+        """Whether the form has a masked field or recovery words."""
+        return self.shows_secret or any(field.password for field in self.form.query(Input))
 
     @property
     def has_buttons(self) -> bool:

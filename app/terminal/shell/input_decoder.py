@@ -45,6 +45,9 @@ _UNFINISHED_LETTER: Final = re.compile(rb"\x1b?(?:[\xc2-\xdf]|[\xe0-\xef][\x80-\
 _KEY: Final = re.compile(rb"\x1b?(?:[\xc2-\xf4][\x80-\xbf]{1,3}|[^\x1b])|\x1b")
 """An escape before a character stands for alt."""
 _FUNCTION_KEY: Final = re.compile(r"\x1b\[\d+(?:;\d+)?[~A-Z]")
+_MOUSE_REPORT: Final = re.compile(r"\x1b\[<(?P<code>[0-9]+);")
+_SIDE_BUTTONS: Final = 128
+"""The bit of Back, Forward and further buttons, which Textual would take for the first three."""
 _LATIN_1: Final = {0xDC00 + byte: chr(byte) if byte >= 0xA0 else None for byte in range(0x80, 0x100)}
 """The characters for the bytes that ``surrogateescape`` has kept, without the control characters."""
 _KEYPAD: Final = {"add": "+", "subtract": "-", "multiply": "*", "divide": "/", "decimal": ".", "equal": "="}
@@ -108,6 +111,8 @@ class InputDecoder:
 
     def _parse_sequence(self, sequence: str) -> list[Message]:
         if len(sequence) > MAX_SEQUENCE_LENGTH or not sequence.startswith(("\x1b[", "\x1bO")):
+            return []
+        if (report := _MOUSE_REPORT.match(sequence)) and int(report["code"]) & _SIDE_BUTTONS:
             return []
         if mouse_event := self._mouse_parser.parse_mouse_code(sequence):
             return [mouse_event]

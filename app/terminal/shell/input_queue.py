@@ -10,19 +10,22 @@ import asyncio
 import time
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from itertools import takewhile
 from math import inf
 from typing import Final
 
 from textual import events
 from textual.app import App
+from textual.geometry import Offset
 from textual.widget import Widget
 
 from app.base.keyboards import find_latin_key, is_foreign
 from app.terminal.shell.accessibility import is_field, takes_letters
 from app.terminal.shell.caps_lock import find_meant_key
-from app.terminal.shell.clipboards import Clipboards
+from app.terminal.shell.clipboard_access import Clipboards
 from app.terminal.shell.life_cycle import LifeCycle
+from app.terminal.shell.pointer import MIDDLE_BUTTON, RIGHT_BUTTON, Effect, has_field_at, judge_button, select_at
 from app.terminal.shell.presses import MOMENT_S, QUIT, PressGuard, is_repeat, read_time_s
 from app.terminal.shell.window_focus import WindowFocus
 from app.terminal.widgets.internals import get_key_bindings, get_key_name, is_loop_idle, report_crash
@@ -52,15 +55,25 @@ class InputQueue:
     """The input that waits for its turn."""
 
     def __init__(
-        self, app: App[None], life_cycle: LifeCycle, guard: PressGuard, focus: WindowFocus, clipboards: Clipboards
+        self,
+        app: App[None],
+        life_cycle: LifeCycle,
+        guard: PressGuard,
+        focus: WindowFocus,
+        clipboards: Clipboards,
+        *,
+        open_menu: Callable[[Offset], None],
     ) -> None:
         self._app = app
         self._life_cycle = life_cycle
         self._guard = guard
         self._focus = focus
         self._clipboards = clipboards
+        self._open_menu = open_menu
         self._is_press_dropped = False
         """Whether the mouse's button is down, and its press was dropped."""
+        self._middle_s = -inf
+        """When the middle button was last reported."""
         self.intercept: Callable[[str], bool] = lambda _: False
         """Sees each key before the screen does, and returns whether it has used it up."""
         self._waiting: deque[events.Event] = deque()
@@ -125,7 +138,7 @@ class InputQueue:
 
     def call(self, act: Callable[[], object]) -> None:
         """Call a function when all input before it has taken effect."""
-        self.put(events.Callback(act))  # type: ignore[arg-type]  # its result is awaited only if it can be
+        self.put(_build_callback(act))
 
     def call_at_rest(self, act: Callable[[], object]) -> None:
         """Call a function when the current press has taken effect, before the next one."""
@@ -150,6 +163,8 @@ class InputQueue:
                 self._leave_s = inf
             elif time.monotonic() > self._leave_s:
                 continue
+            if isinstance(event, events.Paste) and await self._is_for_pointer(event):
+                select_at(app, app.mouse_position)
             if not await self._is_void(event):
                 await self._take_turn(event)
             self._finish_turn()
@@ -169,15 +184,49 @@ class InputQueue:
             self._at_rest.pop(0)()
 
     async def _is_void(self, event: events.Event) -> bool:
-        """Return whether an event is the press that returns the window's focus, or the rest of a dropped press."""
+        """Return whether an event is a press that is no click, or the rest of a dropped press."""
         is_drag = isinstance(event, events.MouseMove) and bool(event.button)
+        if isinstance(event, events.MouseEvent) and event.button in (MIDDLE_BUTTON, RIGHT_BUTTON):
+            if _is_middle(event):
+                self._middle_s = event.time
+            if isinstance(event, events.MouseDown):
+                await self._judge_press(event)
+            return True
         if isinstance(event, events.MouseDown):
-            self._is_press_dropped = await self._focus.is_returning(event)
+            self._is_press_dropped = await self._judge_press(event) is not Effect.CLICK
             return self._is_press_dropped
         if self._is_press_dropped and (is_drag or isinstance(event, events.MouseUp)):
             self._is_press_dropped = is_drag
             return True
         return False
+
+    async def _judge_press(self, press: events.MouseDown) -> Effect:
+        """Return what a press of the mouse does. What it does instead of a click has the next turns."""
+        cell = press.screen_offset
+        is_returning = await self._focus.is_returning(press)
+        effect = judge_button(press.button, is_on_field=has_field_at(self._app, cell), is_returning=is_returning)
+        if effect is Effect.MENU:
+            self._waiting.appendleft(_build_callback(partial(self._open_menu, cell)))
+        if effect in (Effect.MENU, Effect.FOCUS):  # first, so that the menu is about the item under the pointer
+            self._waiting.appendleft(_build_callback(partial(select_at, self._app, cell)))
+        return effect
+
+    async def _is_for_pointer(self, paste: events.Paste) -> bool:
+        """Return whether a paste comes from a middle click on another field than the focused one.
+
+        Xfce Terminal pastes in place of reporting that press. Only the release tells, so this waits a moment for it.
+        """
+        app = self._app
+        cell = app.mouse_position
+        if not has_field_at(app, cell) or app.screen.get_focusable_widget_at(*cell) is app.focused:
+            return False
+        end_s = time.monotonic() + MOMENT_S
+        while paste.time > self._middle_s + MOMENT_S:
+            following = next((event for event in self._waiting if not isinstance(event, events.MouseMove)), None)
+            if following is not None or time.monotonic() >= end_s:
+                return isinstance(following, events.MouseUp) and _is_middle(following)
+            await asyncio.sleep(_PAUSE_S)
+        return True
 
     async def _deliver(self, event: events.Event) -> None:
         """Pass an event on. The terminal's own keys also work in dialogs, which hide the program's bindings."""
@@ -260,6 +309,14 @@ class InputQueue:
                 if self._waiting:
                     self._guard.report_dropped("held")
                 self._waiting.clear()
+
+
+def _build_callback(act: Callable[[], object]) -> events.Callback:
+    return events.Callback(act)  # type: ignore[arg-type]  # its result is awaited only if it can be
+
+
+def _is_middle(event: events.MouseEvent) -> bool:
+    return event.button == MIDDLE_BUTTON
 
 
 def _is_letter(event: events.Event) -> bool:

@@ -34,6 +34,7 @@ MAX_FOUND: Final = 30
 WORD_LETTERS: Final = 3
 """A shorter search finds only commands."""
 NOTHING_FOUND: Final = "Nothing found. Try other words, or type “manual” to search the manual."
+NO_PASTE: Final = "Nothing was pasted, because the menu would show it. Press esc, then paste into the field."
 
 
 class MenuEntry(NamedTuple):
@@ -127,10 +128,13 @@ class MenuScreen(Modal[Act]):
         group: str = "",
         list_offers: Callable[[], list[MenuEntry]] = list,
         read_typed: Callable[[str], MenuEntry | None] = lambda _: None,
+        *,
+        is_over_secret: bool = False,
     ) -> None:
         """``pointer`` is the cell of the click that opened it. ``group`` is the title of the group to begin in.
 
         ``list_offers`` returns more for the search to find. ``read_typed`` returns the entry that a text spells out.
+        Over a form that asks for a secret, the search takes no paste, since it would show it.
         """
         super().__init__()
         self._menu = menu
@@ -138,6 +142,7 @@ class MenuScreen(Modal[Act]):
         self._list_offers = cache(list_offers)
         self._read_typed = read_typed
         self._pointer = pointer
+        self._is_over_secret = is_over_secret
         self._trail = [next((entry for entry in iter_entries(menu) if entry.group and entry.title == group), menu)]
         """The open groups, the innermost last."""
         self.entries: list[MenuEntry] = []
@@ -152,7 +157,8 @@ class MenuScreen(Modal[Act]):
         with Vertical(id="box") as box:
             box.border_subtitle = build_way_back("esc back", "screen.back")
             with Vertical(id="search"):
-                yield PlainInput(placeholder="type to search all commands", compact=True, select_on_focus=False)
+                hint = "type to search all commands"
+                yield PlainInput(placeholder=hint, take_paste=self._refuse_paste, compact=True, select_on_focus=False)
             options = OptionList(compact=True)
             options.can_focus = False
             yield options
@@ -175,6 +181,11 @@ class MenuScreen(Modal[Act]):
         for line in self.query(Description):
             line.show(message)
         return True
+
+    def _refuse_paste(self, _: str) -> bool:
+        if self._is_over_secret:
+            self.note_dropped(NO_PASTE)
+        return self._is_over_secret
 
     # Showing ---------------------------------------------------------------------------------------------------------
 

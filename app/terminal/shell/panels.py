@@ -23,7 +23,7 @@ from app.base.models import Explanation
 from app.base.text import clean_lines, clip
 from app.run.session import Session
 from app.terminal.shell.accessibility import is_field
-from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.copy_notices import copy_text
 from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import build_key_link

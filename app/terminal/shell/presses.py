@@ -1,7 +1,8 @@
 """The guard against double presses: an enter or a click only answers what the user can have seen.
 
 The second half of a double press neither signs what the first one opened, nor opens what lies under the dialog that it
-closed. A press that is dropped says so, unless it is the second half of a double click, which is a habit.
+closed. A press that is dropped says so, unless it is the second half of a double click, which is a habit, or
+repeats the enter that has signed.
 
 A held key is a series of presses that begins after the keyboard's delay, which may be seconds. Its first repeat can
 only be told from a new press by those that follow it (``is_repeat``).
@@ -136,6 +137,8 @@ class PressGuard:
         """When the effects of the previous press were complete."""
         self._pressed_s = -inf
         """When the previous key was pressed."""
+        self._has_signed = False
+        """Whether the latest accepted press was an enter in a dialog that signs."""
         self.is_double = False
         """Whether the current press repeats the previous one."""
 
@@ -166,10 +169,12 @@ class PressGuard:
             self._previous = press
         if verdict is PressVerdict.ACCEPT:
             self._previous_target = target
-        elif isinstance(press, str):
+            self._has_signed = press == "enter" and isinstance(screen, Modal) and screen.signs
+        elif isinstance(press, Offset):
+            if not (state.is_in_word and _is_near(press, state.previous)):
+                self.report_dropped("click")
+        elif not (self._has_signed and self.is_double):
             self.report_dropped(press)
-        elif not (state.is_in_word and _is_near(press, state.previous)):
-            self.report_dropped("click")
         return verdict is PressVerdict.ACCEPT
 
     def note_rest(self) -> None:

@@ -35,7 +35,7 @@ from app.base.storage.paths import get_saves, get_settings_file, get_shipped_sav
 from app.base.text import clean, fit
 from app.terminal.shell.accessibility import find_cursor, is_field
 from app.terminal.shell.aim import Aim
-from app.terminal.shell.clipboards import Clipboards
+from app.terminal.shell.clipboard_access import Clipboards
 from app.terminal.shell.input_queue import InputQueue
 from app.terminal.shell.life_cycle import LifeCycle
 from app.terminal.shell.output import Changes
@@ -139,7 +139,9 @@ class Program(BaseApp):
         self.press_guard = PressGuard(self)
         self.window_focus = WindowFocus()
         self.clipboards = Clipboards(self, self.window_focus, self.press_guard)
-        self.input_queue = InputQueue(self, self.life_cycle, self.press_guard, self.window_focus, self.clipboards)
+        self.input_queue = InputQueue(
+            self, self.life_cycle, self.press_guard, self.window_focus, self.clipboards, open_menu=self.action_menu
+        )
         self.entry = ""
         """What the opened link names (app/terminal/entry.py), until it is shown."""
         self.pressed_s = 0.0

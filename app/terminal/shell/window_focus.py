@@ -20,7 +20,6 @@ class WindowFocus:
         self._is_back = asyncio.Event()
         self._is_back.set()
         self._returned_s = -inf
-        self._returning: events.MouseDown | None = None
 
     def note(self, report: events.AppFocus | events.AppBlur) -> None:
         """Take a report."""
@@ -37,7 +36,7 @@ class WindowFocus:
             with suppress(TimeoutError):
                 await asyncio.wait_for(self._is_back.wait(), RETURN_S)
             self._is_back.set()
-        if abs(press.time - self._returned_s) <= RETURN_S:
+        is_returning = abs(press.time - self._returned_s) <= RETURN_S
+        if is_returning:
             self._returned_s = -inf
-            self._returning = press
-        return press is self._returning
+        return is_returning

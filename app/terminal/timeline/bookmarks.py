@@ -15,8 +15,8 @@ from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
 from app.run.session import Session
 from app.run.sharing import write_line
-from app.terminal.shell.clipboard import PROBABLY_COPIED, show_text
-from app.terminal.shell.clipboards import Copy
+from app.terminal.shell.clipboard_access import Copy
+from app.terminal.shell.copy_notices import PROBABLY_COPIED, show_text
 from app.terminal.shell.dialogs import WRITE_KEY, ChoiceDialog, TextDialog
 from app.terminal.shell.forms import Dialog, Form, FormButton
 from app.terminal.shell.keys_in_force import describe_way

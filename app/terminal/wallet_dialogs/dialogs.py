@@ -156,6 +156,7 @@ class ReviewDialog(Dialog):
     """
 
     app: WalletProgram
+    signs = True
 
     def __init__(self, app: WalletProgram, draft: Draft, title: str, note: str, preview: Preview | None = None) -> None:
         self.draft = draft

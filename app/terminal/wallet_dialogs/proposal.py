@@ -7,7 +7,7 @@ from textual.widgets import Static
 
 from app.base.text import clean
 from app.run.address_holders import write_address
-from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.copy_notices import copy_text
 from app.terminal.shell.dialogs import build_save_dialog
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram

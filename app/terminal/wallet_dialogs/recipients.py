@@ -4,6 +4,7 @@ A recipient is an address, a payment link, or the name of a contact, an account 
 name of a deployed contract.
 """
 
+import unicodedata
 from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
@@ -14,7 +15,7 @@ from textual.await_complete import AwaitComplete
 
 from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
-from app.base.text import clean
+from app.base.text import clean, find_invisible
 from app.run.address_holders import Holders, fold_name, write_address
 from app.run.contracts.names import is_whole_name, suggesting_first
 from app.terminal.shell.dialogs import ChoiceDialog
@@ -148,6 +149,16 @@ class Recipients:
 
     def read(self, text: str, key: str = "↓") -> tuple[Address, str]:
         """Resolve a name or an address to both. Raises ChainroomError, with the key that lists the names."""
+        try:
+            return self._resolve(text, key)
+        except ChainroomError:
+            index = find_invisible(text)
+            if index is None:
+                raise
+        name = f"U+{ord(text[index]):04X} {unicodedata.name(text[index], 'control character').lower()}"
+        raise ChainroomError(f"Character {index + 1} is invisible: {name}. Delete it.")
+
+    def _resolve(self, text: str, key: str) -> tuple[Address, str]:
         known = self.find(text)
         if known is not None:
             return known.address, known.name

@@ -53,6 +53,16 @@ CHECK_BUTTON: Final = "check-words"
 class WordInput(PlainInput):
     """Input for one word, which cannot contain a space."""
 
+    is_chosen = False
+    """Whether the user has clicked or selected this word, so that what they type is meant for it."""
+
+    def on_mouse_down(self) -> None:
+        self.is_chosen = True
+
+    def action_select_all(self) -> None:
+        self.is_chosen = True
+        super().action_select_all()
+
     def check_consume_key(self, key: str, character: str | None) -> bool:
         """Leave the space key to the binding for the next word."""
         return key != "space" and super().check_consume_key(key, character)
@@ -61,7 +71,6 @@ class WordInput(PlainInput):
 class PhraseFields(Vertical):
     """An input for each word of a phrase, with suggestions for the focused one."""
 
-    DEFAULT_CLASSES = SECRET
     app: WalletProgram
     DEFAULT_CSS = """
     PhraseFields { height: auto; }
@@ -90,7 +99,7 @@ class PhraseFields(Vertical):
         self._nearest: tuple[str, ...] = ()
         self._grown_from: dict[int, int] = {}
         """For each number of fields that typing has led to, the number before."""
-        self._misspelt: tuple[Input, str] | None = None
+        self._misspelt: tuple[WordInput, str] | None = None
         """The field to which the cursor has been sent for a correction, and the word that was in it."""
         self._enter_separates = False
         """Whether the user presses enter between words, so that it need not mean the end of the phrase."""
@@ -265,6 +274,7 @@ class PhraseFields(Vertical):
         except UnknownWord as error:
             field = fields[error.position - 1]
             self._misspelt = field, field.value
+            field.is_chosen = False
             self.screen.set_focus(field)
             field.select_all()
         except ChainroomError:
@@ -279,7 +289,7 @@ class PhraseFields(Vertical):
         self._complete(field)
         typed = unify(field.value)
         similar = map(unify, find_nearest_words(unify(before), self.language))
-        if field is not self.screen.focused or typed in similar or self.count == MAX_WORDS:
+        if field.is_chosen or field is not self.screen.focused or typed in similar or self.count == MAX_WORDS:
             return False
         with suppress(ChainroomError):
             try:
@@ -332,7 +342,9 @@ class PhraseFields(Vertical):
         words = split_words(text)
         if len(words) < 2:
             return False
-        if self._misspelt == (self.words[index], self.words[index].value) and self.count + len(words) <= MAX_WORDS:
+        field = self.words[index]
+        is_on_misspelt = self._misspelt == (field, field.value) and not field.is_chosen
+        if is_on_misspelt and self.count + len(words) <= MAX_WORDS:
             self._misspelt = None
             self.append(words)  # the second line of a longer phrase
             return True
@@ -389,6 +401,7 @@ class PhraseForm(Form):
 class RestoreWallet(Dialog):
     """Returns the first account, or None if dismissed."""
 
+    DEFAULT_CLASSES = SECRET  # its messages quote words, too
     app: WalletProgram
     found: Sequence[WalletAccount] = ()
     """The other accounts of the phrase that have been used in the open run."""

@@ -11,9 +11,10 @@ from textual.suggester import Suggester
 from textual.widgets import Static
 
 from app.base.commands import name_key
+from app.base.formatting import plural
 from app.base.storage.accounts import check_label
 from app.base.storage.errors import WeakPassword
-from app.base.storage.passwords import check_password, is_same_secret
+from app.base.storage.passwords import PastedSecret, check_password, is_same_secret
 from app.terminal.shell.forms import Act, Field, Form, FormButton, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
@@ -127,6 +128,37 @@ class WordsForm(Form):
         return self._act(values)
 
 
+class PasteNotice(Static):
+    """Says so if earlier versions made another passphrase of the same paste, and with it another wallet."""
+
+    DEFAULT_CSS = "PasteNotice { color: $warning; display: none; }"
+
+    def __init__(self, *fields: Field, **options: Any) -> None:
+        super().__init__(markup=False, **options)
+        self._fields = fields
+
+    def on_mount(self) -> None:
+        for field in self._fields:
+            self.watch(field.control, "value", self._show, init=False)
+
+    def _show(self) -> None:
+        pasted = [secret for field in self._fields if isinstance(secret := field.read(), PastedSecret)]
+        self.display = bool(pasted)
+        if pasted:
+            self.update(_describe_former_reading(pasted[0]))
+
+
+def _describe_former_reading(passphrase: PastedSecret) -> str:
+    former = passphrase.former.reveal()
+    before, is_whole, after = former.partition(passphrase.reveal())
+    ends = {"before": before, "after": after} if is_whole else {}
+    spaces = " and ".join(f"{plural(len(text), 'space')} {side} it" for side, text in ends.items() if text)
+    return (
+        "▲ The pasted passphrase has lost the line breaks at its ends. chainroom 0.13.0 and older put "
+        f"{spaces or 'spaces there'} instead. To get a wallet that they made with this paste, type that, too."
+    )
+
+
 def build_password_form(
     title: str, lead: str, button: str, save: Act, fields: Sequence[Field] = (), *, offers_passphrase: bool = True
 ) -> Form:
@@ -152,6 +184,8 @@ def build_password_form(
         again = Field("passphrase-again", "repeat it", is_secret=True, check=check_passphrase_again)
         for line in (Static(PASSPHRASE, classes="wrong"), first, again):
             form.mount(line.add_class("passphrase"), before="_Foot")
+        notice = PasteNotice(first, again, classes="passphrase")
+        form.foot.mount(notice, before=0)
         form.call_next(first.control.focus)  # after the field has mounted it
 
     own = (

@@ -217,6 +217,13 @@ class PaintedWidget(Widget):
         """Return a function that selects an entity later, when the content may have moved."""
         return partial(self.select, entity)
 
+    def has_field_at(self, cell: Offset) -> bool:
+        """Return whether a text is typed at a cell of the content."""
+        return False
+
+    def enter_field_at(self, cell: Offset) -> None:
+        """Put the cursor into the text at a cell of the content."""
+
     def point_at(self, entity: Any) -> None:
         """Note on which item the mouse was pressed."""
         self.pointed = entity

@@ -52,6 +52,8 @@ class Modal(Phased, Selecting, ModalScreen[ScreenResultType]):
 
     is_question = False
     """Whether there is nothing to type or select, so that enter only answers."""
+    signs = False
+    """Whether enter signs, after which nobody is told to press it again."""
     shown_s = -inf
     """When the screen, or its current step, appeared, on the clock of Textual's events."""
 

@@ -24,6 +24,8 @@ FOCUSED_FIELD: Final = "background: $primary 25% !important;"
 SELECT_ALL: Final = Binding("ctrl+a", "select_all", "Select the text", show=False)
 """As in browsers and editors. Terminals go to the beginning, which the home key does, too."""
 _DANGEROUS: Final = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
+_LINE_BREAKS: Final = "\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"
+"""Those of ``str.splitlines``."""
 REPLACEMENT: Final = "\ufffd"
 
 
@@ -137,7 +139,11 @@ class PlainInput(Input):
         if self._take_paste is not None and self._take_paste(event.text):
             event.prevent_default()
         else:
-            event.text = " ".join(event.text.splitlines())  # Textual takes only the first line
+            event.text = self.read_paste(event.text)
+
+    def read_paste(self, text: str) -> str:
+        """Return a text as one line. Line breaks at its ends go, and the others become spaces."""
+        return " ".join(text.strip(_LINE_BREAKS).splitlines())
 
     def render_line(self, y: int) -> Strip:
         """Draw the line without anything dangerous."""

@@ -28,6 +28,11 @@ SECRET: Final = "secret"
 """The CSS class of what shows recovery words or private keys, which are never copied."""
 
 
+def is_secret(widget: Widget) -> bool:
+    """Return whether a widget is, or lies in, something that is never copied."""
+    return any(node.has_class(SECRET) for node in widget.ancestors_with_self)
+
+
 class Selecting(_Base):
     """Mixin for screens. List it before the screen's class."""
 
@@ -42,11 +47,26 @@ class Selecting(_Base):
         is_shown = any(widget.is_attached and widget.region for widget in self._text_widgets)
         return self._selected_text if is_shown and self._selected_text.strip() else None
 
+    @property
+    def is_text_secret(self) -> bool:
+        """Whether a part of the selected text is secret."""
+        return any(map(is_secret, self._text_widgets))
+
+    @property
+    def shows_secret(self) -> bool:
+        """Whether anything on this screen is secret."""
+        return is_secret(self) or any(widget.region for widget in self.query(f".{SECRET}"))
+
     def find_pointed(self) -> PaintedWidget | None:
         """Return the widget on whose item the mouse was pressed last, unless the user has moved on."""
         widget = self._pressed_widget
         is_current = widget is not None and widget.is_attached and self.focused is self._focused_at_press
         return widget if is_current and widget and widget.region and widget.pointed is not None else None
+
+    def forget_pointed(self) -> None:
+        """Let go of the item that the mouse pointed at. The focused widget keeps it, since keys move it, too."""
+        if self._pressed_widget is not None and self._pressed_widget is not self.focused:
+            self._pressed_widget.point_at(None)
 
     def forget_text(self) -> None:
         """Select no text. A drag that has just begun goes on."""

@@ -14,7 +14,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.run.address_holders import write_address
 from app.run.advice import explain_mistake
-from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.copy_notices import copy_text
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.terminal.shell.keys_in_force import describe_way

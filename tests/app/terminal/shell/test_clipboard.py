@@ -99,6 +99,53 @@ async def test_another_computers_clipboard_is_never_read(start_still, desktop, m
         assert (desktop / "uses").read_text().split() == uses
 
 
+@pytest.mark.parametrize(
+    ("variables", "tools", "is_reached"),
+    [
+        ({"XDG_CURRENT_DESKTOP": "sway"}, {"xclip", "xsel"}, False),
+        ({"XDG_CURRENT_DESKTOP": "sway"}, {"xclip", "wl-copy"}, True),
+        ({"XDG_CURRENT_DESKTOP": "ubuntu:GNOME"}, {"xclip"}, True),
+        ({"XDG_CURRENT_DESKTOP": "", "WSL_DISTRO_NAME": "Debian"}, {"xclip"}, True),
+    ],
+    ids=["only X11's tools", "wl-clipboard", "GNOME", "WSL"],
+)
+async def test_xwaylands_clipboard_is_not_the_desktops(start_still, desktop, monkeypatch, variables, tools, is_reached):
+    for name, value in {"WAYLAND_DISPLAY": "none", **variables}.items():
+        monkeypatch.setenv(name, value)
+    monkeypatch.setattr(system_clipboard, "_has_own_clipboard", lambda: "WSL_DISTRO_NAME" in variables)
+    monkeypatch.setattr("shutil.which", tools.__contains__)
+    async with start_still() as (app, pilot):
+        await pilot.press("y")
+        await app.wait_until(lambda: app.notices)
+        assert app.notices[-1].startswith("Copied") == is_reached
+        assert app.notices[-1].endswith("install wl-clipboard.") != is_reached
+        field = await open_field(app, pilot, SecretInput())
+        await pilot.press("ctrl+v")
+        assert bool(field.value) == is_reached
+
+
+@pytest.mark.parametrize("file", ["text", "fails"], ids=["empty", "a picture"])
+async def test_a_clipboard_without_text_pastes_no_earlier_copy(start_still, desktop, monkeypatch, file):
+    monkeypatch.setattr("shutil.which", lambda _: True)
+    async with start_still() as (app, pilot):
+        await pilot.press("y")
+        await app.wait_until(lambda: app.notices)
+        (desktop / file).write_text("")
+        field = await open_field(app, pilot)
+        await pilot.press("ctrl+v")
+        assert field.value == ""
+        assert "the clipboard gave no text" in app.get_text()
+
+
+async def test_a_copy_after_leaving_the_window_can_be_pasted(start_still):
+    async with start_still() as (app, pilot):
+        await leave_and_return(app, pilot)
+        app.copy_to_clipboard("own")
+        field = await open_field(app, pilot)
+        await pilot.press("ctrl+v")
+        assert field.value == "own"
+
+
 async def test_an_empty_text_never_wipes_the_clipboard(start_still, desktop):
     async with start_still() as (app, pilot):
         await open_field(app, pilot)

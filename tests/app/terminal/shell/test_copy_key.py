@@ -1,5 +1,7 @@
 """ctrl+c copies what the user has selected, and never a secret, a placeholder or an empty text."""
 
+from functools import partial
+
 import pytest
 from textual.containers import ScrollableContainer
 from textual.geometry import Offset
@@ -15,7 +17,7 @@ from app.terminal.widgets.keys import Offer
 from app.terminal.widgets.lines import LinesWidget
 from app.terminal.widgets.source_view import SourceView
 from app.views.manual.pages import read_pages
-from tests.helpers.mouse import drag, drag_over, find_cell, list_widget_classes, turn_wheel
+from tests.helpers.mouse import drag, drag_over, encode_paste, find_cell, list_widget_classes, send_bytes, turn_wheel
 from tests.helpers.screen_tour import ScreenTour
 from tests.helpers.wallet_player import play_with_coins
 
@@ -29,14 +31,23 @@ def test_each_widget_that_can_be_selected_has_a_text(kind):
     assert not kind.ALLOW_SELECT or is_container or has_own_text or is_rendered or issubclass(kind, Input | TextArea)
 
 
-async def copy(player):
+KITTY_COPY = ("\x1b[57358;65u", "\x1b[57442;69u", "\x1b[99;69u")
+"""Caps Lock, then ctrl by itself, then ctrl+c."""
+
+
+@pytest.fixture(params=[("\x03",), KITTY_COPY], ids=["plain", "kitty"])
+def copy(request):
+    return partial(copy_with, request.param)
+
+
+async def copy_with(keys, player):
     """Press ctrl+c, and return what it has copied."""
     copied = []
     player.app.clear_notifications()
     with pytest.MonkeyPatch.context() as monkeypatch:
         for module in ("shell.copying", "shell.panels", "navigation"):
             monkeypatch.setattr(f"app.terminal.{module}.copy_text", lambda _app, text, _what: copied.append(text))
-        await player.press("ctrl+c")
+        await send_bytes(player.pilot, *keys)
     return copied
 
 
@@ -63,7 +74,7 @@ class Dragger(ScreenTour):
                 continue
             start = widget.content_region.offset + (cell or Offset(2, 0))
             await drag(self.player.pilot, start, start + Offset(6, 0))
-            self.copies[type(widget)] = await copy(self.player)
+            self.copies[type(widget)] = await copy_with(KITTY_COPY, self.player)
             assert self.app.screen is screen, f"{location}: a drag in {widget} has opened something"
             assert self.copies[type(widget)] or read_notices(self.player), f"{location}: {widget} says nothing"
         self.app.clear_notifications()
@@ -79,7 +90,7 @@ async def test_no_drag_opens_anything_or_copies_a_placeholder(tmp_path):
     assert {"FieldList", "VirtualTable", "AccountCard"} <= {name for name, texts in copies.items() if texts}
 
 
-async def test_the_card_copies_the_address_and_the_words_nothing(tmp_path):
+async def test_the_card_copies_the_address_and_the_words_nothing(tmp_path, copy):
     async with play_with_coins(tmp_path, (80, 24)) as player:
         await drag_over(player, "spendable")
         assert await copy(player) == [player.app.account.address_text]
@@ -100,7 +111,7 @@ async def test_the_card_copies_the_address_and_the_words_nothing(tmp_path):
         assert await copy(player) == ["three of the words"]
 
 
-async def test_scrolled_source_is_highlighted_and_copied_without_its_margin(tmp_path):
+async def test_scrolled_source_is_highlighted_and_copied_without_its_margin(tmp_path, copy):
     async with play_with_coins(tmp_path, (80, 24)) as player:
         source = SourceView("\n".join(f"line_{number} = 1" for number in range(60)), classes="panel")
         await player.app.screen.mount(source, before=1)
@@ -113,7 +124,7 @@ async def test_scrolled_source_is_highlighted_and_copied_without_its_margin(tmp_
         assert player.app.screen.get_style_at(*start).bgcolor != plain
 
 
-async def test_the_manual_copies_its_text(tmp_path):
+async def test_the_manual_copies_its_text(tmp_path, copy):
     async with play_with_coins(tmp_path, (80, 24)) as player:
         player.app.push_screen(ManualReader(next(iter(read_pages().values()))[0]))
         await player.until(lambda: player.app.screen.query(PageText))
@@ -124,7 +135,7 @@ async def test_the_manual_copies_its_text(tmp_path):
         assert await copy(player) == [line[:30].strip()]
 
 
-async def test_a_text_that_changes_loses_its_highlight_and_is_copied_as_it_was(tmp_path):
+async def test_a_text_that_changes_loses_its_highlight_and_is_copied_as_it_was(tmp_path, copy):
     async with play_with_coins(tmp_path, (80, 24)) as player:
         screen = player.app.screen
         await screen.mount(news := Static("first line\nblock 12 is final"), before=1)
@@ -135,3 +146,37 @@ async def test_a_text_that_changes_loses_its_highlight_and_is_copied_as_it_was(t
         assert await copy(player) == ["block 12 is"]
         await player.press("down")
         assert "block 12 is" not in await copy(player)
+
+
+async def test_text_in_a_dialog_is_copied_while_a_field_has_the_focus(tmp_path, copy):
+    async with play_with_coins(tmp_path, (80, 24)) as player:
+        await player.press("k")
+        await player.see("Add a name for an address")
+        await drag_over(player, "name for an address")
+        assert await copy(player) == ["name for an address"]
+
+
+async def test_a_key_ends_the_pointing_at_the_card(tmp_path, copy):
+    async with play_with_coins(tmp_path, (80, 24)) as player:
+        await player.press("up")
+        await drag_over(player, "spendable")
+        assert await copy(player) == await copy(player) == [player.app.account.address_text]
+        await player.press("down")
+        assert await copy(player) == [player.payments[0].view.id.hex()]
+
+
+async def test_nothing_in_restore_is_copied_or_cut(tmp_path, copy):
+    async with play_with_coins(tmp_path, (80, 24)) as player:
+        await player.press("r")
+        await player.see("Restore a wallet")
+        phrase = "legal winner thank year wave sasugea worth useful legal winner thank yellow"
+        await send_bytes(player.pilot, encode_paste(phrase))
+        await player.press("ctrl+x")
+        assert (player.app.clipboard, player.app.focused.value) == ("", "sasugea")
+        await drag_over(player, "'sasugea', is not")
+        assert await copy(player) == []
+        await drag_over(player, "'sasugea', is not")
+        player.app.screen.form.show_message("Another message")
+        await player.until(lambda: not player.app.screen.selections)
+        assert await copy(player) == []
+        assert read_notices(player) == [WRITE_DOWN]

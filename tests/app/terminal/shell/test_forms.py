@@ -60,6 +60,7 @@ from chain.ledger.parameters import NINE_DECIMALS
 from chain.units import COIN, Address
 from chain.wallet.secret import Secret
 from tests.app.conftest import Opened
+from tests.helpers.mouse import check_returning_clicks
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 SIZES = [(80, 24), (120, 36)]
@@ -217,6 +218,14 @@ async def test_a_dialog_receives_typed_and_pasted_text(
                 assert not field.placeholder or " " in field.placeholder, (
                     "a hint is in words: nobody takes it for a value"
                 )
+
+
+@pytest.mark.parametrize("name", DIALOGS)
+async def test_a_returning_click_reaches_fields_and_no_button(story_app: Opened, wallets: Wallets, name: str) -> None:
+    async with story_app((80, 24)) as (program, pilot):
+        await program.push_screen(DIALOGS[name](World(program, wallets)))
+        await pilot.pause()
+        await check_returning_clicks(pilot)
 
 
 def read_style(control: Widget) -> Style:

@@ -7,6 +7,7 @@ from app.terminal.shell.forms import Dialog, Field, Form
 from app.terminal.shell.presses import is_repeat
 from app.terminal.timeline.follow import FollowPage
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from tests.helpers.mouse import encode_click, send_bytes
 from tests.helpers.quiet_pilot import USER_TIME, wait_for_posted
 from tests.helpers.wallet_player import play_with_coins
 
@@ -51,7 +52,7 @@ async def ask(app, pilot):
     ],
     ids=["after the report", "before it", "later", "no loss", "no return"],
 )
-async def test_only_the_click_that_returns_the_focus_is_dropped(start_still, reports, click_s, count):
+async def test_only_the_click_that_returns_the_focus_misses_a_button(start_still, reports, click_s, count):
     async with start_still() as (app, pilot):
         answers, cell = await ask(app, pilot)
         await pilot.click(offset=cell)  # Textual would pair a lone release with this press
@@ -93,6 +94,28 @@ async def test_a_held_enter_does_not_sign(tmp_path, monkeypatch, delay_s, repeat
         await player.pay(player.app.wallets.accounts[0].address_text, "7")
         await send(player.app, *((delay_s + 0.04 * count, events.Key("enter", "\r")) for count in range(repeats)))
         await player.expect(FollowPage if is_signed else ReviewDialog)
+
+
+async def test_the_repeats_of_an_enter_that_has_signed_are_dropped_silently(tmp_path, monkeypatch):
+    monkeypatch.setattr("app.terminal.shell.input_queue.REPEAT_S", 0.5)
+    async with play_with_coins(tmp_path) as player:
+        await player.pay(player.app.wallets.accounts[0].address_text, "7")
+        await player.press("enter")
+        await player.expect(FollowPage)
+        await send(player.app, *((0.04 * count, events.Key("enter", "\r")) for count in range(9)))
+        await player.expect(FollowPage)
+        assert "too soon" not in player.text
+
+
+@pytest.mark.parametrize("code", [1, 128, 129, 130], ids=["middle", "back", "forward", "further"])
+async def test_only_the_left_button_presses_a_button(start_still, code):
+    async with start_still() as (app, pilot):
+        answers, cell = await ask(app, pilot)
+        question = app.screen
+        await send_bytes(pilot, encode_click(cell, code))
+        assert (answers, app.screen) == ([], question)
+        await send_bytes(pilot, encode_click(cell))
+        assert len(answers) == 1
 
 
 async def test_the_second_half_of_a_double_click_is_dropped_silently(start_still):

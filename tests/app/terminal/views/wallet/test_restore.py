@@ -254,6 +254,19 @@ async def test_the_rest_of_a_longer_phrase_does_not_replace_a_misspelt_word(home
         await player.until(lambda: [word.value for word in words] == phrase)
 
 
+@pytest.mark.parametrize("ways", [["ctrl+a"], ["click", "end", "ctrl+u"]], ids=["selected", "clicked"])
+async def test_a_wrong_guess_stays_in_the_word_that_the_user_chose(home: Path, ways: list[str]) -> None:
+    phrase = "legal winner thank year wave {} worth useful legal winner thank yellow"
+    async with play(home, (80, 24), scenario="quiet") as player:
+        _, words = await start(player)
+        player.app.post_message(events.Paste(phrase.format("sasugea")))
+        await player.see("Word 6")
+        for way in ways:
+            await (player.pilot.click(words[5]) if way == "click" else player.press(way))
+        await player.press(*"salad", "space")
+        assert " ".join(word.value for word in words).strip() == phrase.format("salad")
+
+
 async def test_two_spellings_of_a_new_password_match(home: Path) -> None:
     async with play(home, (80, 24), scenario="quiet") as player:
         await start(player)

@@ -4,7 +4,7 @@ from functools import partial
 from math import inf
 from typing import Final
 
-from app.terminal.shell.clipboards import Copy
+from app.terminal.shell.clipboard_access import Copy
 from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program, find_page
 

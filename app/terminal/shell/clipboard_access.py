@@ -24,7 +24,7 @@ from app.terminal.widgets.workers import start_worker
 
 PASTE_KEY: Final = "your terminal's key, usually ctrl+shift+v" if IS_POSSIBLE else "ctrl+v"
 HOW_TO_PASTE: Final = f"press {PASTE_KEY} (cmd+v on a Mac)."
-INSTALL: Final = "To let chainroom use the clipboard, install xclip, or wl-clipboard on Wayland."
+NO_TEXT: Final = "Nothing was pasted: the clipboard gave no text, so it may be empty or hold a picture."
 
 
 class Copy(NamedTuple):
@@ -60,7 +60,8 @@ class Clipboards:
     async def _write(self, text: str, report: Callable[[Copy], object]) -> None:
         async with self._turn:
             is_written = await run_beside(system_clipboard.write, text)
-        report(Copy(is_written and system_clipboard.is_users(), "" if is_written else _advise()))
+        is_certain = is_written and system_clipboard.is_users()
+        report(Copy(is_certain, "" if is_certain else _advise()))
 
     async def fetch_paste(self) -> events.Paste | None:
         """Return what ``ctrl+v`` pastes, as a terminal would send it. If that is nothing, tell the user why."""
@@ -70,10 +71,11 @@ class Clipboards:
                 data = await run_beside(system_clipboard.read)
         if data:
             return build_paste(data)
-        if data is not None:
-            self._guard.report("The clipboard contains no text.")
+        if data is not None or (system_clipboard.is_users() and not system_clipboard.lacks_tool()):
+            self._guard.report(f"{NO_TEXT} If you did copy a text, {HOW_TO_PASTE}")
         elif self._can_paste_own():
-            self._app.notify(f"This is chainroom's own last copy. To paste from another program, {HOW_TO_PASTE}")
+            whose = "This is chainroom's own last copy."
+            self._app.notify(f"{whose} To paste from another program, {HOW_TO_PASTE} {_advise()}".strip())
             return events.Paste(self._app.clipboard)
         else:
             self._guard.report(f"Nothing was pasted. To paste, {HOW_TO_PASTE} {_advise()}".strip())
@@ -89,4 +91,7 @@ class Clipboards:
 
 
 def _advise() -> str:
-    return INSTALL if system_clipboard.lacks_tool() else ""
+    if not system_clipboard.lacks_tool():
+        return ""
+    tool = "wl-clipboard" if system_clipboard.needs_wayland_tool() else "xclip, or wl-clipboard on Wayland"
+    return f"To let chainroom use the clipboard, install {tool}."
