@@ -48,7 +48,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.step", "full_stop", "Step", "Advance to the next event and pause.", "steer('step', 1)", scope=RUN, back_key="comma", back_title="Step back"),
     CommandSpec("run.slower", "less_than_sign", "Slower", "Slow the simulation down.", "steer('change_speed', -1)", scope=RUN),
     CommandSpec("run.faster", "greater_than_sign", "Faster", "Speed the simulation up.", "steer('change_speed', 1)", scope=RUN),
-    CommandSpec("run.live", f"end,{NOW_KEY}", "Go to now", f"Return to the present and follow the run live. In lists, press {NOW_KEY}.", "steer('go_live')", scope=RUN),
+    CommandSpec("run.live", f"end,{NOW_KEY}", "Go to now", f"Return to the present, or from there to the newest items. In lists, press {NOW_KEY}.", "steer('go_live')", scope=RUN),
     CommandSpec("run.start", "home", "Go to the start", "Go to the start of the run. In lists, go to the first row.", "steer('seek', 0)", scope=RUN),
     CommandSpec("run.moments", "", "Go to a moment", "List forks, reorgs, faults, bookmarks and your payments.", "app.page('timeline.bookmarks:ask_moment')", scope=RUN),
     CommandSpec("run.next-mark", "right_curly_bracket", "Next mark", "Go to the next fork, reorg, fault, bookmark or payment.", "app.page('timeline.bookmarks:go_on', 1)", scope=RUN, back_key="left_curly_bracket"),

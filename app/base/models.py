@@ -184,6 +184,8 @@ class ChainPicture(NamedTuple):
     """A height that stays in view. By default, that is where the followed chains part."""
     undone: str = ""
     """Identifier of the block whose loss has undone the user's payment."""
+    height: int = 0
+    """That of the chain's newest block, which need not be among ``blocks``."""
 
 
 class Column(NamedTuple):
@@ -377,6 +379,8 @@ class Table(Struct, Generic[R], frozen=True):
     """Returns what tells an item from the others while the table changes. By default, its entity or else its row."""
     is_ranked: bool = False
     """Whether all items are sorted anew for each update, so that one can move any distance."""
+    is_newest_first: bool = False
+    """Whether it grows at the top as the run goes on, so that scrolling down hides newer items."""
 
     @property
     def count(self) -> int:
@@ -429,8 +433,8 @@ class Grid(NamedTuple):
     legend: str = ""
     """Meaning of the glyphs."""
     empty: str = "Nothing to show yet"
-    is_newest_last: bool = False
-    """Whether the last column is the newest, which is then selected first."""
+    column_names: Sequence[object] = ()
+    """The block or step of each column, if the columns move on with the run. The last one is then the newest."""
     row_names: Sequence[int | str] = ()
     """What tells the rows from each other, if they can move."""
 
@@ -438,9 +442,12 @@ class Grid(NamedTuple):
         return self.row_names[index] if self.row_names else index
 
     def get_cell_key(self, row: int, column: int) -> object:
-        """Return what tells a cell from the others in its row: its heading, or else its entity, or else its place."""
+        """Return what tells a cell from others in its row: its column's name or heading, its entity or its place."""
+        if self.column_names:
+            return self.column_names[column]
         heading = self.columns[column] if column < len(self.columns) else ""
-        return heading or self.rows[row].cells[column].entity or column
+        is_unique = bool(heading) and self.columns.count(heading) == 1
+        return heading if is_unique else self.rows[row].cells[column].entity or column
 
 
 class Marked(NamedTuple):

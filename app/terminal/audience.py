@@ -22,10 +22,10 @@ from app.run.session import Session
 from app.run.tag import TAG, RunTag
 from app.terminal.application import ChainroomApp
 from app.terminal.timeline.locations import PAGES, find_selection, name_screen
-from app.terminal.timeline.projector import SETTINGS
-from app.timeline.locations import Location
+from app.terminal.timeline.projector import SETTINGS, shows_overview
+from app.timeline.locations import OVERVIEW, Location, read_location
 from app.timeline.projection import Projection
-from app.timeline.slides import go_to_slide, play_to_slide
+from app.timeline.slides import find_slide, go_to_slide, play_to_slide
 from chain.replay import FORMAT, Bookmark
 from chain.scenario import build, convert_scenario
 from chain.simulation.commands import Command, CommandEntry
@@ -63,6 +63,8 @@ class Audience(ChainroomApp):
         """None until the other program has noticed this one. One without a screen never does."""
         self._projected_s = 0.0
         """When it last changed, as Unix time."""
+        self._has_opened_overview = False
+        """Whether Chain shows its overview only because the presenter's does."""
 
     @property
     def authors_account(self) -> WalletAccount | None:
@@ -235,8 +237,22 @@ class Audience(ChainroomApp):
         has_left_page = page is not None and bool(page.screen) and len(self.screen_stack) > 1
         if self._page and (has_left_page or self.home.get_view() is not self.home.get_view(self._page)):
             self.action_go(self._page)
+            slide = find_slide(self.run_shown)
+            if slide is not None and read_location(slide).screen == self._page:  # it has yet to make its selection
+                self.follow_captions(is_asked=True)
         if page is not None and page.screen == name_screen(self):
             self._mirror_setting(page)
+            self._mirror_overview()
+
+    def _mirror_overview(self) -> None:
+        """Show Chain's overview as long as the presenter does, and then the caption's own selection again."""
+        is_wanted = self._projection is not None and self._projection.is_overview
+        if is_wanted and not shows_overview(self):
+            self._has_opened_overview = True
+            self.slide_show.turn_to(OVERVIEW)
+        elif self._has_opened_overview and not is_wanted:
+            self._has_opened_overview = False
+            self.follow_captions(is_asked=True)
 
     def _mirror_setting(self, page: Location) -> None:
         """Set the screen as its caption has it, also if this program has never shown that caption."""

@@ -103,6 +103,13 @@ def build_view(
     return CaptionView(build_caption(session), _describe_way_back(session, name_way) if is_over else "")
 
 
+def is_under_caption(session: Session) -> bool:
+    """Return whether the caption bar shows one of the run's own captions, or the way to one."""
+    if session.bookmarks.slide is not None:
+        return True
+    return find_slide(session) is not None and (session.replay is not None or bool(build_note(session)))
+
+
 def _describe_way_back(session: Session, name_way: Callable[[str], str]) -> str:
     from app.run.attacks import can_end_attack
 

@@ -13,6 +13,8 @@ class Projection(msgspec.Struct, frozen=True):
     """A numbered view, or the page of a caption with its subject. Empty if the projector can't follow."""
     wallet: Location = Location()
     """The address and the name of the account on Wallet, as a caption has them."""
+    is_overview: bool = False
+    """Whether Chain shows its overview, which replaces the whole view. Earlier releases neither say nor read it."""
 
     @property
     def account(self) -> WalletAccount | None:

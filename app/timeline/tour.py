@@ -37,6 +37,8 @@ RIVALS: Final = {
 SUGGESTED_COINS: Final = 5
 FIRST_PAYEE: Final = "Omar"
 SECOND_PAYEE: Final = "Mei"
+WAITING_LIST: Final = "a node's waiting list"
+"""What a mempool is."""
 FAUCET_PATIENCE_US: Final = 5 * MINUTE
 SIDE_SHARE: Final = Fraction(1, 5)
 MAX_SIDE_SHARE: Final = Fraction(1, 3)
@@ -164,7 +166,9 @@ class _Reader:
         if isinstance(first.obstacle, reasons.Outage) and first.standing != "final":
             return Scene(Step.MEND, describe_reason(first.obstacle, self.world), "Heal the network", first.id)
         if first.standing != "final":
-            return Scene(Step.AWAIT_FINALITY, "Your payment is on its way. Watch it become final.", payment=first.id)
+            way = f" through the mempool, {WAITING_LIST}" if first.block is None else ""
+            text = f"Your payment is on its way{way}. Watch it become final."
+            return Scene(Step.AWAIT_FINALITY, text, payment=first.id)
         for record in reversed(sent):
             cut = self._find_cut(record.submitted_us)
             if cut is not None and record.submitted_us >= first.submission.submitted_us:
@@ -219,10 +223,11 @@ class _Reader:
             return self._offer_race("The network healed too early for your payment to be undone.", view.id)
         if view.block is paid_in:
             return Scene(Step.AWAIT_REORG, "The links are restored. Now one chain has to give way.", payment=view.id)
-        undone = f"{self._name(paid_in).capitalize()} went stale, which undid your payment."
+        undone = f"{self._name(paid_in).capitalize()} went stale, or left the chain, which undid your payment."
         if view.is_waiting:
             # Another node may have mined it again already, which the page above shows.
-            return Scene(Step.UNDONE, f"{undone} It is back in your node's mempool.", "See what happens next", view.id)
+            text = f"{undone} It is back in your node's mempool. Such a switch of chains is called a reorg."
+            return Scene(Step.UNDONE, text, "See what happens next", view.id)
         end = "No other block has included it." if view.block is None else f"It is now in {self._name(view.block)}."
         return self._offer_race(f"{undone} {end}", view.id)
 

@@ -338,6 +338,7 @@ def build_call_table(contract: Deployed, holders: Holders) -> Table[Interaction]
         name_entity=lambda interaction: Entity("transaction", interaction.signed.id),
         empty=empty,
         identify=lambda interaction: interaction.signed.id,
+        is_newest_first=True,
     )
 
 
@@ -402,6 +403,7 @@ def build_event_table(contract: Deployed, holders: Holders) -> Table[tuple[Inter
         name_entity=lambda event_log: Entity("transaction", event_log[0].signed.id),
         empty=empty,
         identify=lambda event_log: (event_log[0].signed.id, event_log[1]),
+        is_newest_first=True,
     )
 
 

@@ -338,7 +338,7 @@ def _describe_hindrance(reason: reasons.Hindrance, world: World) -> str:
                 )
             return (
                 f"It is number {rank} of {waiting} in the queue, and higher tips go first. "
-                f"Its turn will come in {blocks} blocks."
+                f"It may take about {blocks} blocks, or more if others bid higher."
             )
         case reasons.CrowdedOut(capacity):
             return (

@@ -290,7 +290,7 @@ class Board:
         legend: str,
         headings: Iterable[str] = (),
         current: Name | None = None,
-        is_newest_last: bool = False,
+        column_names: Sequence[object] = (),
         empty: str = "No blocks yet",
     ) -> None:
         """Set the grid, with one row per node or name. ``empty`` is shown if there are no columns.
@@ -311,7 +311,7 @@ class Board:
             rows=rows if rows and rows[0].cells else (),
             legend=legend,
             empty=empty,
-            is_newest_last=is_newest_last,
+            column_names=column_names,
             row_names=names,
         )
 

@@ -153,6 +153,7 @@ def _draw_grid(board: Board, aside: list[BlockRecord], uncles: dict[bytes, int])
     legend = f"■ on the branch  □ stale{uncle_legend}  one column per block: last digit of its height"
     headings = [str(record.height % 10) for record in shown]
     title = "The race: who found the latest blocks"
+    hashes = [record.hash for record in shown]
     board.draw(
-        "consensus/fork-choice", title, order, build_cells, legend=legend, headings=headings, is_newest_last=True
+        "consensus/fork-choice", title, order, build_cells, legend=legend, headings=headings, column_names=hashes
     )

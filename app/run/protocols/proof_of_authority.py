@@ -172,7 +172,7 @@ def _draw_signatures(board: Board, nodes: dict[Address, int], next_node: int) ->
         legend=legend,
         headings=headings,
         current=next_node,
-        is_newest_last=True,
+        column_names=[record.hash for record in shown],
     )
 
 
@@ -261,7 +261,7 @@ def _draw_steps(board: Board, step: int) -> None:
         legend=legend,
         headings=headings,
         current=current,
-        is_newest_last=True,
+        column_names=steps,
     )
 
 

@@ -161,7 +161,7 @@ def _draw_logs(board: Board, entries: list[BlockRecord], leader: int) -> None:
         legend=legend,
         headings=headings,
         current=leader,
-        is_newest_last=True,
+        column_names=[record.hash for record in entries],
     )
 
 

@@ -43,7 +43,7 @@ class LiveStrip(BlockStrip):
         known = KnownChain(world, at_us, node)
         head = known.head
         chosen = get_block(world, self.chosen, at_us) if self.chosen is not None else None
-        if chosen is None:
+        if chosen is None and get_block(world, self.chosen or "", session.now_us) is None:
             self.chosen = None
         middle = (chosen or head).height
         commands = len(world.history.commands)  # people who join give their names to blocks
@@ -77,7 +77,7 @@ class LiveStrip(BlockStrip):
                 followers=list_followers(world, at_us) if node is None else (),
                 intake=build_intake(world, watched, at_us, mine),
             )
-        self.show(picture)
+        self.show(picture._replace(height=head.height))
 
     def _read_contest(self, known: KnownChain, middle: int) -> object:
         """Return the status of each known block that is shown beside the chain."""

@@ -21,6 +21,7 @@ from app.terminal.shell.accessibility import is_field
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.hints import build_hints
 from app.terminal.shell.keys_in_force import explain_key
+from app.terminal.shell.newest import find_newest_hint, follow_newest, is_escape_free, is_now_free
 from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program
 from app.terminal.widgets.caption_bar import CaptionBar
@@ -164,6 +165,8 @@ class RunScreen(Phased, Selecting, BaseScreen):
         """Update the key hints."""
         self.app.show_hints()
 
+    on_painted_widget_behind_changed = on_descendant_focus
+
     def on_screen_suspend(self) -> None:
         """Show the keys of the dialog that has opened over this screen, and leave the notices to it."""
         self.query("ToastHolder").remove()
@@ -176,6 +179,8 @@ class RunScreen(Phased, Selecting, BaseScreen):
         is_invited = self.has_invitation and top is self and self.app.find_work() is None
         if is_invited:  # the line says what these keys do
             hints = [hint for hint in hints if hint.press not in ("enter", "escape")]
+        if top is self and (newest := find_newest_hint(self.app, is_in_tour=self.has_invitation)):
+            hints.insert(0, newest)
         if self.app.is_enter_for_lesson():
             hints = [GO_ON, *(hint for hint in hints if hint.press != "enter")]
         self.query_one(KeyHints).show(hints)
@@ -273,6 +278,8 @@ class RunScreen(Phased, Selecting, BaseScreen):
 
     def action_steer(self, way: str, *given: int) -> None:
         """Call a method of the session that changes the speed or moves the cursor, such as ``step``."""
+        if way == "go_live" and is_now_free(self.app):
+            follow_newest(self)
         self._steer(lambda session: getattr(session, way)(*given))
 
     def action_branch(self) -> None:
@@ -282,10 +289,12 @@ class RunScreen(Phased, Selecting, BaseScreen):
     # Actions: things -------------------------------------------------------------------------------------------------
 
     def action_back(self) -> None:
-        """Close this page, unless it is the home screen."""
-        if self.is_current and len(self.app.screen_stack) > 1:
+        """Close this page. On the home screen, return to the newest items."""
+        if is_escape_free(self.app):
+            follow_newest(self)
+        elif self.is_current and len(self.app.screen_stack) > 1:
             self.app.pop_screen()
-            self.app.show()
+        self.app.show()
 
     def action_panel(self) -> None:
         """Show the next panel, on pages that have panels (``Panels``)."""

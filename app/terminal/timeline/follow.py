@@ -19,7 +19,7 @@ from app.base.journey_models import Caption, RailStop
 from app.base.models import ChainPicture, Explanation
 from app.run.faults.healing import can_heal, heal
 from app.run.faults.liveness import get_interval_us
-from app.run.payments.transaction_view import Submission, find_submission
+from app.run.payments.transaction_view import Submission, TransactionViews, find_submission
 from app.run.reasons import Outage
 from app.run.session import Session
 from app.terminal.shell.keys_in_force import find_target
@@ -203,8 +203,7 @@ class FollowPage(RunScreen):
         self.strip.show(ChainPicture())
 
     def _build_prompt(self, session: Session, journey: Journey) -> str:
-        """Return what the user can do, if nothing more happens without them."""
-        world = session.simulation.world
+        """Return what the user can do, if nothing more happens without them, or if their payment waits."""
         if self.has_invitation or session.bookmarks.slide is not None:  # the tour or the clicker leads on
             return ""
         if journey.dead_end and find_rival(journey.view) is not None:
@@ -213,11 +212,32 @@ class FollowPage(RunScreen):
             return f"Press {_name_key('go.back')} to go back."
         if self._offers_healing():
             return f"Press {_name_key('thing.open')} to heal the network."
+        ways = (self._describe_going_on(session, journey), self._describe_speeding_up(session))
+        return " ".join(filter(None, ways))
+
+    def _describe_going_on(self, session: Session, journey: Journey) -> str:
         if not session.is_playing:
             return f"Paused. Press {_name_key('run.pause')} to continue."
-        if get_interval_us(world) is None and session.is_live and journey.stage in (Stage.MEMPOOL, Stage.CONFIRMING):
+        if (
+            get_interval_us(self.app.world) is None
+            and session.is_live
+            and journey.stage in (Stage.MEMPOOL, Stage.CONFIRMING)
+        ):
             return f"Press {_name_key('do.mine')} to mine a block."
         return ""
+
+    def _describe_speeding_up(self, session: Session) -> str:
+        """Return the way to Speed up, if the selected account's payment still waits in the present."""
+        account = self.app.account
+        if account is None or account.is_watch_only or account.address != self.traveller.signed.sender:
+            return ""
+        if session.replay is not None or self._return_us is not None or self.app.is_for_audience:
+            return ""
+        views = TransactionViews(self.app.world, session.now_us, self.traveller.origin)
+        if not views.get(self.traveller).is_waiting:
+            return ""
+        wallet = _name_key("go.wallet")
+        return f"Speed up is in the wallet: press {wallet}, select it, then press {_name_key('wallet.speed-up')}."
 
     def _offers_healing(self) -> bool:
         """Return whether an outage holds the transaction up, and the user can end it."""

@@ -149,7 +149,8 @@ class TourGuide:
             return False
         if key == "escape":
             self.leave()
-            return False
+            screen = self._app.screen
+            return screen is self._app.screen_stack[0] and bool(find_key(screen, "go.back"))  # the lists stay
         if self._is_enter_taken() or (key == CLICKER and not find_key(self._app.screen, NEXT)):  # a list has the key
             return False
         self.take()

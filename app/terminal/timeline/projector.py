@@ -12,7 +12,7 @@ from app.base.entities import Entity
 from app.terminal.timeline.locations import PAGES, can_show, find_selection, get_stage, name_screen, put_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.internals import render_screen
-from app.timeline.locations import Location, read_location, write_subject
+from app.timeline.locations import OVERVIEW, Location, read_location, write_subject
 from app.timeline.projection import Projection
 from app.timeline.slides import count_reached, list_slides
 
@@ -68,7 +68,13 @@ SETTINGS: Final = {
 def build_projection(app: WalletProgram) -> Projection:
     """Return what the projector is to show."""
     account = app.shown_account
-    return Projection(_find_page(app), Location() if account is None else put_account(Location(), account))
+    wallet = Location() if account is None else put_account(Location(), account)
+    return Projection(_find_page(app), wallet, is_overview=shows_overview(app))
+
+
+def shows_overview(app: WalletProgram) -> bool:
+    """Return whether Chain's overview is on screen."""
+    return name_screen(app) == OVERVIEW.screen and find_selection(app).panel == OVERVIEW.panel
 
 
 def describe_projector(app: WalletProgram) -> str:

@@ -118,7 +118,7 @@ class SlideShow:
             return None
         is_wanted = self._is_asked or was_on_way or self._turn.locked() or name_screen(app) == self._screen
         has_branched = before is None and session.parent is not None  # the screen has forgotten its selection
-        is_wanted |= has_branched and name_screen(app) == location.screen
+        is_wanted |= (has_branched or app.is_for_audience) and name_screen(app) == location.screen
         self._shown = (slide, session.is_on_way)
         self._is_asked = False
         if slide is None and before is not None:

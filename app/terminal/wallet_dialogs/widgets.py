@@ -21,6 +21,7 @@ Span = tuple[str, Tone]
 """A text and its tone."""
 Line = Sequence[Span | Offer]
 """An offer is drawn as a button, or not at all if it doesn't fit."""
+FEE_GAP: Final = "  "
 HEAL_KEY: Final = "f4"
 """Not a letter, which a field would take."""
 
@@ -94,16 +95,24 @@ class FeePicker(LinesWidget, CanvasWidget, can_focus=True):
         self.choices = choices
 
     def draw(self, canvas: Canvas) -> None:
-        """Draw the three fees in one row; in a narrow one, only the amount of the selected fee."""
+        """Draw the three fees in one row; with as many amounts as fit whole: all, the selected one, or none."""
+        rows = (self._list_labels(priced) for priced in (range(self.count), [self.cursor]))
+        labels = next((row for row in rows if len(FEE_GAP.join(row)) <= canvas.width), self._list_labels([]))
         x = 0
-        for index, choice in enumerate(self.choices):
-            is_chosen = index == self.cursor
+        for index, label in enumerate(labels):
             pen = "muted"
-            if is_chosen:
+            if index == self.cursor:
                 pen = "cursor" if self.has_focus else "strong"
-            amount = f" {format_fee(choice.fee, self.app.ledger)}" if is_chosen or canvas.width > 40 else ""
-            mark = "●" if is_chosen else "○"
-            x = canvas.put(x, 0, f"{mark} {choice.name}{amount}", pen, index) + 2
+            x = canvas.put(x, 0, label, pen, index) + len(FEE_GAP)
+
+    def _list_labels(self, priced: Sequence[int]) -> list[str]:
+        """Return a label for each choice, with an amount for those at some indexes."""
+        labels = []
+        for index, choice in enumerate(self.choices):
+            mark = "●" if index == self.cursor else "○"
+            amount = f" {format_fee(choice.fee, self.app.ledger)}" if index in priced else ""
+            labels.append(f"{mark} {choice.name}{amount}")
+        return labels
 
     def choose(self, entity: int) -> bool:
         return super().choose(entity) and self.post_message(self.FeeChosen())

@@ -12,6 +12,8 @@ from app.terminal.widgets.canvas import Canvas
 
 NEXT: Final = "next"
 """The title and the entity of the block that is still to come."""
+LATER: Final = "┄+"
+"""Before the number of blocks that follow those in view."""
 MEMPOOL_CELLS: Final = 13
 FEED_CELLS: Final = 2
 """For the arrow from the mempool."""
@@ -65,6 +67,8 @@ class StripPainter:
         self._viewpoint = viewpoint
         self._low = min(block.height for block in picture.blocks)
         self._top = max(block.height for block in picture.blocks)
+        self._is_whole = picture.height <= self._top
+        """Whether the picture has the newest block."""
         self._is_forked = len(picture.followers) > 1
         self._tips = {lanes[block.block]: block for block in sorted(picture.blocks, key=lambda block: block.height)}
         self._ends: dict[str, int] = {}
@@ -98,7 +102,11 @@ class StripPainter:
         free = self._canvas.width - 1 - self._measure_tail(pitch)
         if free - (mempool_cells := self._measure_mempool(pitch)) >= LEAST_COLUMNS * pitch:
             free -= mempool_cells
-        heights = self._list_heights(max(1, free // pitch), max(1, (self._canvas.width - 1) // pitch))
+        count = max(1, free // pitch)
+        heights = self._list_heights(count, max(1, (self._canvas.width - 1) // pitch))
+        if not self._reaches_newest(heights):
+            count_cells = len(f"{LATER}{max(self._top, self._picture.height)}")
+            heights = self._list_heights(count, max(1, (self._canvas.width - count_cells) // pitch))
         lanes = {self._lanes[block.block] for block in self._picture.blocks if block.height in heights}
         return Plan(
             main=main._replace(width=width),
@@ -107,6 +115,9 @@ class StripPainter:
             heights=heights,
             lanes=sorted(lanes | {0}),
         )
+
+    def _reaches_newest(self, heights: list[int]) -> bool:
+        return self._is_whole and self._top in heights
 
     def _measure_tail(self, pitch: int) -> int:
         """Return the cells for what follows the newest block."""
@@ -185,7 +196,7 @@ class StripPainter:
                 self._draw_block(block)
         if GAP in plan.heights:
             self._draw_gap()
-        if self._top not in plan.heights:
+        if not self._reaches_newest(plan.heights):
             self._draw_later(in_view)
         elif self._picture.intake is not None:
             self._draw_intake(self._picture.intake)
@@ -247,12 +258,11 @@ class StripPainter:
         """Count the blocks of the chain that follow the last one in view, so that it isn't taken for the newest."""
         last = self.plan.heights[-1]
         for block in in_view:
-            if block.height == last and self._lanes[block.block] == 0 and (count := self._tips[0].height - last):
-                end = self._ends[block.block]
-                text = f"┄+{count}"
-                self._canvas.put(
-                    end, self._get_middle(0), text if end + len(text) <= self._canvas.width else "┄", "muted"
-                )
+            if block.height == last and self._lanes[block.block] == 0:
+                count = max(self._tips[0].height, self._picture.height) - last
+                text = f"{LATER}{count}" if count else ""
+                x = min(self._ends[block.block], self._canvas.width - len(text))
+                self._canvas.put(x, self._get_middle(0), text, "muted")
 
     def _draw_intake(self, intake: Intake) -> None:
         """Draw the next block, and the mempool in the lane that its node follows."""

@@ -40,7 +40,7 @@ class BlockStrip(CanvasWidget, can_focus=True):
     ]
     picture: OfRun[ChainPicture] = ChainPicture()
     chosen: OfRun[reactive[str | None]] = reactive(None)
-    """The block that is held in view; None follows the tip."""
+    """The block that is held in view; None follows the tip. In the past, it may not exist yet."""
     is_on_next: OfRun[reactive[bool]] = reactive(False)
     """Whether the cursor has moved beyond the tip, to the block that is still to come."""
     is_always_marked = False
@@ -48,6 +48,8 @@ class BlockStrip(CanvasWidget, can_focus=True):
     _largest = LARGE
     _drawn_rows = LARGE.rows
     _first: OfRun[int] = 0
+    _last: OfRun[int] = 0
+    """The first and the last height that have been drawn."""
     _activity = ""
 
     @dataclass
@@ -109,6 +111,7 @@ class BlockStrip(CanvasWidget, can_focus=True):
             self.is_on_next = False
         heights = painter.plan.heights
         self._first = heights[-1] - len(heights) + 1
+        self._last = heights[-1]
         self._drawn_rows = painter.plan.main.rows
 
     # Selection --------------------------------------------------------------------------------------------------------
@@ -161,12 +164,25 @@ class BlockStrip(CanvasWidget, can_focus=True):
         if there := [block for block in self.blocks if (lanes[block.block] - lanes[here.block]) * step > 0]:
             self.choose(min(there, key=get_rank).block)
 
+    @property
+    def is_behind(self) -> bool:
+        return self.chosen in self._known and self._last < self.picture.height
+
+    def forget_selection(self) -> None:
+        """Follow the tip, without a message."""
+        self.chosen = None
+        self.is_on_next = False
+
+    def follow_newest(self) -> None:
+        self.forget_selection()
+        if self._tip is not None:
+            self.post_message(self.BlockChosen(self._tip.block))
+
     def action_follow(self) -> None:
         """Follow the tip. If it is followed already, pass the key on (go to now)."""
         if self.chosen is None or self._tip is None:
             raise SkipAction
-        self.chosen = None
-        self.post_message(self.BlockChosen(self._tip.block))
+        self.follow_newest()
 
     def action_zoom(self, step: int) -> None:
         """Go to the next size from the one that is drawn."""

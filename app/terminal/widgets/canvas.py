@@ -154,6 +154,10 @@ class PaintedWidget(Widget):
     pens = [Style.null()] * len(PEN)
     """Styles by pen number, from the last paint. A click can come before the first one."""
     _pen_key: Any = None
+    _was_behind = False
+
+    class BehindChanged(Message):
+        """It has begun or ceased to hide newer items. What is in view is known only when it is painted."""
 
     class Opened(Message):
         """The user opened the selected entity."""
@@ -165,6 +169,9 @@ class PaintedWidget(Widget):
     def render_lines(self, crop: Region) -> list[Strip]:
         """Choose the pens for the current style, then let Textual paint."""
         self._choose_pens()
+        if self.is_behind != self._was_behind:
+            self._was_behind = self.is_behind
+            self.post_message(self.BehindChanged())
         return super().render_lines(crop)
 
     def _choose_pens(self) -> None:
@@ -203,6 +210,14 @@ class PaintedWidget(Widget):
 
     def action_open(self) -> None:
         """Open the selected entity."""
+
+    @property
+    def is_behind(self) -> bool:
+        """Whether its selection or its scrolling keeps newer items out of sight."""
+        return False
+
+    def follow_newest(self) -> None:
+        """Let go of what keeps it behind."""
 
     def get_entity_at(self, event: events.MouseEvent) -> Any:
         """Return the entity under the mouse, or None."""

@@ -1,7 +1,8 @@
 """The base of all lists and tables, and the one place that keeps their selection.
 
 A selection is an item, not a row. Until the user chooses one, the cursor keeps its row, so that it stays on the newest
-item of a list that grows at the top. From then on, it stays with the item.
+item of a list that grows at the top. From then on, it stays with the item, until that leaves or the user lets go. While
+the item isn't listed, a neighbour has the cursor, but doesn't become the choice.
 """
 
 from collections.abc import Callable
@@ -12,7 +13,7 @@ from textual.reactive import reactive
 
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.scrolled import ScrolledWidget
-from app.terminal.widgets.selection import REACH, Selection, build_selection, find_row
+from app.terminal.widgets.selection import REACH, Selection, build_selection, find_row, follow_choice
 
 
 class LinesWidget(ScrolledWidget):
@@ -20,11 +21,13 @@ class LinesWidget(ScrolledWidget):
 
     cursor: OfRun[reactive[int]] = reactive(0)
     selection: OfRun[Selection | None] = None
-    """The chosen item, if there is one."""
+    """The chosen item, if there is one. In the past, it may not be listed yet."""
+    has_resting_place = False
+    """Whether the cursor and the view start afresh when the chosen item has left."""
     _pinned: OfRun[Selection | None] = None
     """What was under the cursor when the open menu named it."""
-    _is_lent: OfRun[bool] = False
-    """Whether the selection lasts only as long as that menu."""
+    _lent: OfRun[Selection | None] = None
+    """What the cursor stays with as long as that menu is open, whatever is chosen."""
     _top: OfRun[Selection | None] = None
     """The item to which the wheel has scrolled."""
 
@@ -41,6 +44,20 @@ class LinesWidget(ScrolledWidget):
     def is_ranked(self) -> bool:
         """Whether the order can change with each update."""
         return False
+
+    @property
+    def is_newest_first(self) -> bool:
+        """Whether the list grows at the top."""
+        return False
+
+    @property
+    def is_behind(self) -> bool:
+        return self.is_newest_first and self.count > 0 and self.first_line > 0
+
+    @property
+    def is_holding(self) -> bool:
+        """Whether the cursor stays with an item, for the user or for a menu."""
+        return self.selection is not None or self._lent is not None
 
     @property
     def reach(self) -> int:
@@ -67,8 +84,9 @@ class LinesWidget(ScrolledWidget):
             return False
         index = max(0, min(entity, self.count - 1))
         has_moved = index != self.cursor
-        self._select(index)
-        self._is_lent = False
+        self.selection = build_selection(index, self.count, self.get_key, self.moment_us)
+        self._lent = None
+        self.cursor = index
         if has_moved:
             self.follow_cursor()
         return has_moved
@@ -78,11 +96,16 @@ class LinesWidget(ScrolledWidget):
         self.follow_cursor()
 
     def action_go(self, row: int) -> None:
-        """Go to a row; -1 is the last. If already at the last one, pass the key on: it then goes to now."""
+        """Go to a row; -1 is the last. If already at the last one, pass the key on: it then goes to now.
+
+        Where the run is live, that would only take a list that is behind back to its top.
+        """
         was_scrolled = self.is_scrolled
         has_moved = self.choose(row % max(1, self.count))
         self.follow_cursor()
-        if row and not (has_moved or was_scrolled):
+        session = getattr(self.app, "session", None)
+        would_return = self.is_behind and session is not None and session.is_live
+        if row and not (has_moved or was_scrolled or would_return):
             raise SkipAction
 
     def action_open(self) -> None:
@@ -98,35 +121,52 @@ class LinesWidget(ScrolledWidget):
     def forget_selection(self, row: int = 0) -> None:
         """Put the cursor on a row without choosing its item, as for a list about something else."""
         self.selection = None
+        self._lent = None
         self.cursor = row
         self.follow_cursor()
 
+    def follow_newest(self) -> None:
+        self.forget_selection()
+        self.first_line = 0
+
     def restore(self, selection: Selection | None) -> None:
-        """Choose the item of an earlier selection again."""
-        if selection is not None and self.count:
-            self.choose(find_row(selection, self.count, self.get_key, self.reach))
+        """Choose the item of an earlier selection again. If it isn't listed, a neighbour only gets the cursor."""
+        if selection is None or not self.count:
+            return
+        row = find_row(selection, self.count, self.get_key, self.reach)
+        if self.get_key(row) == selection.key:
+            self.choose(row)
+        else:
+            self.selection = selection
+            self.follow_selection()
 
     def prepare_selecting(self, entity: int) -> Callable[[], object]:
         selection = build_selection(entity, self.count, self.get_key) if entity < self.count else None
         return partial(self.restore, selection)
 
-    def _select(self, index: int) -> None:
-        self.selection = build_selection(index, self.count, self.get_key)
-        self.cursor = index
-
     # Changes ---------------------------------------------------------------------------------------------------------
 
     def follow_selection(self) -> None:
-        """Move the cursor to where its item is now, or to a neighbour if it has left."""
+        """Move the cursor to where its item is now, or to a neighbour if it isn't listed."""
         former = self.cursor
-        if self.selection is None or not self.count:
-            self.cursor = max(0, min(former, self.count - 1))
-        else:
-            self._select(find_row(self.selection, self.count, self.get_key, self.reach))
-        if self.is_scrolled:
+        was_holding = self.is_holding
+        self.cursor = self._find_cursor()
+        if was_holding and not self.is_holding and self.has_resting_place:
+            self.follow_newest()
+        elif self.is_scrolled:
             self._follow_top()
-        elif self.selection is not None and self.count and self.cursor != former:
+        elif was_holding and self.count and self.cursor != former:
             self.keep_view(former)
+
+    def _find_cursor(self) -> int:
+        """Return the cursor's row in the changed list, and note where the items that it follows are now."""
+        row = max(0, min(self.cursor, self.count - 1))
+        if self.count and self.selection is not None:
+            row, self.selection = follow_choice(self.selection, self.count, self.get_key, self.moment_us, self.reach)
+        if self.count and self._lent is not None:
+            row = find_row(self._lent, self.count, self.get_key, self.reach)
+            self._lent = build_selection(row, self.count, self.get_key)
+        return row
 
     def hold_view(self) -> None:
         super().hold_view()
@@ -156,19 +196,17 @@ class LinesWidget(ScrolledWidget):
     def pin(self) -> None:
         """Keep the item under the cursor for a menu, until ``unpin``."""
         if self.count and self._pinned is None:
-            self._is_lent = self.selection is None
-            self._select(min(self.cursor, self.count - 1))
-            self._pinned = self.selection
+            self._pinned = self._lent = build_selection(min(self.cursor, self.count - 1), self.count, self.get_key)
 
     def unpin(self) -> None:
         """Let the cursor go on as it did before the menu."""
         pinned = self._pinned
-        self._pinned = None
-        if pinned is None or not self._is_lent:
+        was_lent = self._lent is not None
+        self._pinned = self._lent = None
+        if pinned is None or not was_lent or self.selection is not None:
             return
-        row = max(0, min(pinned.row, self.count - 1))
+        row = 0 if self.has_resting_place else max(0, min(pinned.row, self.count - 1))
         if self.is_scrolled:
-            self.selection = None
             self.cursor = row
         else:
             self.forget_selection(row)

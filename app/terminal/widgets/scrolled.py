@@ -18,6 +18,12 @@ class ScrolledWidget(PaintedWidget):
     hidden_rows: OfRun[int] = 0
     _shown_rows = WHEEL_ROWS
 
+    @property
+    def moment_us(self) -> int:
+        """The moment of the run that is on screen."""
+        session = getattr(self.app, "session", None)
+        return 0 if session is None else int(session.cursor_us)
+
     def place_view(self, count: int, rows: int, *cursor_lines: int) -> int:
         """Return the first of ``count`` lines to draw in so many rows."""
         self.hidden_rows = max(0, count - rows)

@@ -21,13 +21,28 @@ class Selection(NamedTuple):
     above: tuple[object, ...]
     """The keys of its neighbours, the nearest first."""
     below: tuple[object, ...]
+    seen_us: int = 0
+    """The latest moment of the run at which it was listed."""
 
 
-def build_selection(row: int, rows: int, get_key: GetKey) -> Selection:
+def build_selection(row: int, rows: int, get_key: GetKey, seen_us: int = 0) -> Selection:
     """Return the selection of the item in a row."""
     above = range(row - 1, max(-1, row - 1 - NEIGHBOURS), -1)
     below = range(row + 1, min(rows, row + 1 + NEIGHBOURS))
-    return Selection(get_key(row), row, rows, tuple(map(get_key, above)), tuple(map(get_key, below)))
+    return Selection(get_key(row), row, rows, tuple(map(get_key, above)), tuple(map(get_key, below)), seen_us)
+
+
+def follow_choice(
+    choice: Selection, rows: int, get_key: GetKey, at_us: int, reach: int = REACH
+) -> tuple[int, Selection | None]:
+    """Return the cursor's row in a list that shows a moment of the run, and what is chosen from now on.
+
+    If the item is missing, a neighbour gets the cursor. The item stays chosen if it is only still to come.
+    """
+    row = find_row(choice, rows, get_key, reach)
+    if get_key(row) == choice.key:
+        return row, build_selection(row, rows, get_key, max(at_us, choice.seen_us))
+    return row, choice if at_us < choice.seen_us else None
 
 
 def find_row(selection: Selection, rows: int, get_key: GetKey, reach: int = REACH) -> int:

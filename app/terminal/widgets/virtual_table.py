@@ -103,6 +103,10 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
     def is_ranked(self) -> bool:
         return self.model.is_ranked
 
+    @property
+    def is_newest_first(self) -> bool:
+        return self.model.is_newest_first
+
     def watch_scroll_y(self, old_value: float, new_value: float) -> None:
         """Textual keeps the position, which its scrollbar changes too."""
         super().watch_scroll_y(old_value, new_value)

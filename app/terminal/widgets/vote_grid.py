@@ -1,6 +1,6 @@
 """A grid with selectable cells, for votes by validator and round, attestations by slot, or blocks by signer.
 
-Once a cell is chosen, the cursor stays with the name of its row and the heading of its column.
+Once a cell is chosen, the cursor stays with the name of its row and the block or step of its column.
 """
 
 from collections.abc import Sequence
@@ -17,7 +17,7 @@ from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.scrolled import ScrolledWidget
-from app.terminal.widgets.selection import Selection, build_selection, find_row
+from app.terminal.widgets.selection import Selection, build_selection, find_row, follow_choice
 from app.terminal.widgets.wheel import Notch
 
 MAX_LABEL_CELLS: Final = 16
@@ -39,25 +39,39 @@ class VoteGrid(ScrolledWidget, CanvasWidget, can_focus=True):
     column: OfRun[reactive[int]] = reactive(0)
     has_title = False
     """Whether the first row says what the grid shows, because its frame doesn't."""
-    _selections: OfRun[tuple[Selection, Selection] | None] = None
-    """The chosen row and column."""
+    _chosen_row: OfRun[Selection | None] = None
+    _chosen_cell: OfRun[Selection | None] = None
     _left = 0
     _last_left = 0
     """The first column in view when the last one is."""
+    _hides_last = False
 
     def show(self, grid: Grid) -> None:
-        """Update the grid. Until a cell is chosen, the cursor keeps its position."""
-        if grid.is_newest_last and not (self.grid.rows and self.grid.is_newest_last):
-            self.column = len(grid.rows[0].cells) - 1 if grid.rows else 0
+        """Update the grid. Unless a cell is chosen, the cursor stays on the newest column, or else in its place."""
         if self.is_scrolled and grid.rows and self.first_line < len(self.grid.rows):
             self._keep_view(self.grid, grid)
         self.grid = grid
-        if self._selections is None or not grid.rows:
-            self._put_cursor(self.row, self.column)
-            return
-        chosen_row, chosen_cell = self._selections
-        row = find_row(chosen_row, len(grid.rows), grid.get_row_key)
-        self._select(row, find_row(chosen_cell, len(grid.rows[row].cells), partial(grid.get_cell_key, row)))
+        row = min(self.row, len(grid.rows) - 1)
+        column = self.column
+        if grid.rows and self._chosen_row is not None:
+            row, self._chosen_row = follow_choice(self._chosen_row, len(grid.rows), grid.get_row_key, self.moment_us)
+        cells = len(grid.rows[row].cells) if grid.rows else 0
+        if cells and self._chosen_cell is not None:
+            get_key = partial(grid.get_cell_key, row)
+            column, self._chosen_cell = follow_choice(self._chosen_cell, cells, get_key, self.moment_us)
+        if grid.column_names and self._chosen_cell is None:
+            column = cells - 1
+        self._put_cursor(row, column)
+
+    @property
+    def is_behind(self) -> bool:
+        return bool(self.grid.rows and self.grid.column_names) and self._hides_last
+
+    def follow_newest(self) -> None:
+        self._chosen_cell = None
+        self._left = self._last_left
+        self.follow_cursor()
+        self.show(self.grid)
 
     def _keep_view(self, former: Grid, grid: Grid) -> None:
         """Stay on the row and the column to which the wheel has scrolled."""
@@ -95,6 +109,7 @@ class VoteGrid(ScrolledWidget, CanvasWidget, can_focus=True):
         label = min(MAX_LABEL_CELLS, max(cell_len(row.label) for row in visible))
         widths = self._compute_widths(visible)
         self._scroll_columns(widths, canvas.width - label - 3)
+        self._hides_last = label + 2 + sum(width + 1 for width in widths[self._left :]) > canvas.width
         if has_headings:
             self._draw_cells(
                 canvas,
@@ -175,12 +190,12 @@ class VoteGrid(ScrolledWidget, CanvasWidget, can_focus=True):
     def _select(self, row: int, column: int) -> None:
         self._put_cursor(row, column)
         grid = self.grid
-        self._selections = None
+        self._chosen_row = self._chosen_cell = None
         if self.get_chosen() is not None:
             cells = len(grid.rows[self.row].cells)
-            self._selections = (
-                build_selection(self.row, len(grid.rows), grid.get_row_key),
-                build_selection(self.column, cells, partial(grid.get_cell_key, self.row)),
+            self._chosen_row = build_selection(self.row, len(grid.rows), grid.get_row_key, self.moment_us)
+            self._chosen_cell = build_selection(
+                self.column, cells, partial(grid.get_cell_key, self.row), self.moment_us
             )
 
     def _put_cursor(self, row: int, column: int) -> None:

@@ -271,6 +271,7 @@ def _build_history(views: TransactionViews, holders: Holders, address: Address, 
         empty=empty,
         explain=lambda row: explain_income(row) if isinstance(row, Income) else None,
         identify=lambda row: row.key if isinstance(row, Income) else row.id,
+        is_newest_first=True,
     )
 
 
@@ -352,4 +353,5 @@ def _build_mined(world: World, blocks: list[BlockRecord], at_us: TimeUs) -> Tabl
         items=blocks[::-1],
         build_row=build_row,
         name_entity=lambda record: Entity("block", record.hash),
+        is_newest_first=True,
     )

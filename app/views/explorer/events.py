@@ -55,6 +55,7 @@ def build_event_list(simulation: Simulation, _holders: Holders, at_us: TimeUs) -
         build_row=build_row,
         name_entity=lambda index: Entity("event", index),
         empty="Nothing has happened yet",
+        is_newest_first=True,
     )
     meaning = (
         "This lists every record in the run's history, in order. Two runs with the same records have the same digest."

@@ -69,6 +69,7 @@ def build_light_client(simulation: Simulation, _holders: Holders, at_us: TimeUs)
         items=headers,
         build_row=build_row,
         name_entity=lambda record: Entity("block", record.hash),
+        is_newest_first=True,
     )
     meaning = (
         "A light client stores only headers. It checks each header's parent and seal, and asks full nodes for proofs "

@@ -129,6 +129,7 @@ def build_double_spends(simulation: Simulation, holders: Holders, at_us: TimeUs)
         build_row=build_row,
         name_entity=lambda pair: Entity("transaction", pair.second.id),
         empty="No nonce has been used twice. Speed up a payment in the wallet, or try a double spend in the Lab",
+        is_newest_first=True,
     )
     meaning = (
         "A chain accepts each nonce of an account only once, so it can include only one of the two transactions. "

@@ -65,7 +65,9 @@ def build_public_chain(simulation: Simulation, _holders: Holders, at_us: TimeUs)
         return explain_anchor(world, anchors[-1], at_us) if anchors else _explain_header(record, head)
 
     title = f"Headers {format_count(len(headers))}"
-    table = Table(title, _PUBLIC, headers, build_row, explain=explain, identify=lambda record: record.hash)
+    table = Table(
+        title, _PUBLIC, headers, build_row, explain=explain, identify=lambda record: record.hash, is_newest_first=True
+    )
     count = sum(len(anchors) for anchors in holding.values())
     meaning = (
         "This is a separate chain that anyone can read. It holds only hashes of the private network's blocks, but "

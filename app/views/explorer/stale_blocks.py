@@ -71,6 +71,7 @@ def build_stale_blocks(simulation: Simulation, _holders: Holders, at_us: TimeUs)
         build_row=build_row,
         name_entity=lambda record: Entity("block", record.hash),
         empty=empty,
+        is_newest_first=True,
     )
     meaning = (
         "If two nodes propose blocks at nearly the same time or in separate partitions, one block stays and the other "

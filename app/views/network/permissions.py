@@ -148,6 +148,7 @@ def build_refusals(world: World, at_us: TimeUs) -> Table[Record]:
         empty=empty,
         explain=explain_refusal,
         identify=lambda record: record,
+        is_newest_first=True,
     )
 
 
@@ -188,6 +189,7 @@ def build_payloads(world: World, node: int, at_us: TimeUs) -> Table[PayloadRecor
         empty="Members haven't shared anything yet",
         explain=lambda record: explain_payload(world, record.commitment, node, at_us),
         identify=lambda record: record.commitment,
+        is_newest_first=True,
     )
 
 
@@ -243,6 +245,7 @@ def build_anchors(world: World, at_us: TimeUs) -> Table[AnchorRecord]:
         name_entity=lambda anchor: Entity("block", anchor.block),
         empty="No block has been anchored yet",
         explain=lambda anchor: explain_anchor(world, anchor, at_us),
+        is_newest_first=True,
     )
 
 

@@ -96,7 +96,9 @@ CASES = {
     skip_a_nonce: Account("queued", "It has nonce 1 and is waiting for nonce 0, which the node has not received."),
     spend_twice: Account("queued", "but the sender has only 29.9"),
     bid_low: Account(
-        "pending", "It is number 21 of 21 in the queue, and higher tips go first. Its turn will come in 3 blocks."
+        "pending",
+        "It is number 21 of 21 in the queue, and higher tips go first. "
+        "It may take about 3 blocks, or more if others bid higher.",
     ),
     cap_low: Account("queued", "but the base fee is"),
     stop_validators: Account("pending", "6 of 12 validators are off, and 9 must vote."),

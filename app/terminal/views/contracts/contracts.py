@@ -42,6 +42,7 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.keys import bind, build_key_link, build_key_links
 from app.terminal.widgets.run_memory import LASTING, OfRun
+from app.terminal.widgets.selection import Selection
 from app.terminal.widgets.source_view import SourceView
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import Location, read_key
@@ -98,6 +99,8 @@ class ContractsView(Panels, View):
     _deployed: OfRun[tuple[Deployed, ...]] = ()
     _is_fresh: OfRun[bool] = True
     """Whether the user has yet to select a contract; until then, the run's first one is shown."""
+    _aside: OfRun[tuple[Address, list[Selection | None]] | None] = None
+    """The selected contract and the chosen rows of its tables, while a look at the past is from before it."""
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
@@ -212,14 +215,26 @@ class ContractsView(Panels, View):
     def _follow_contract(self, table: VirtualTable) -> None:
         """Keep the list's cursor on the selected contract. One that has left the chain stays only in its form."""
         addresses = [contract.address for contract in self._deployed]
+        tables = [self.query_one(f"#panel-{name}", VirtualTable) for name in TABLES]
+        selections: list[Selection | None] = [None] * len(tables)
+        session = self.app.run_shown
+        is_past = session.cursor_us < session.now_us
+        if self._aside is not None and self._aside[0] in addresses:
+            self._address, selections = self._aside
+            self._aside = None
+        elif not is_past:
+            self._aside = None
         if self._address in addresses:
             table.choose_quietly(addresses.index(self._address))
         elif self._address is not None and self._panel != "use" and self.aim is None:
+            if is_past and self._aside is None:
+                self._aside = self._address, [panel.selection for panel in tables]
             self._address = addresses[table.cursor] if addresses else None
             self._is_fresh = not addresses
         if self.is_new("contract", self._address):
-            for name in TABLES:
-                self.query_one(f"#panel-{name}", VirtualTable).forget_selection()
+            for panel, selection in zip(tables, selections, strict=True):
+                panel.forget_selection()
+                panel.selection = selection
 
     def show_library(self, gas_limit: int | None = None) -> None:
         """List the contracts in the library, and mark those that don't fit into blocks of this size."""
@@ -336,6 +351,7 @@ class ContractsView(Panels, View):
     def choose(self, name: str = "", address: Address | None = None) -> None:
         self._chosen_name = name or self._chosen_name
         self._address = address
+        self._aside = None
         self._is_fresh = False
         self.show(self.app.run_shown)
 

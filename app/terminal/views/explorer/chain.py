@@ -1,7 +1,7 @@
 """The chain view: the strip of blocks, and the selected block with fields, transactions and Merkle tree.
 
-It follows the newest block until the user selects another one, and ``end`` follows again. The last tab, the overview,
-has the whole view to itself, and is where presenter mode begins.
+It follows the newest block unless the user has selected another one. The last tab, the overview, has the whole view to
+itself, and is where presenter mode begins.
 """
 
 from textual import getters, on
@@ -26,6 +26,7 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.run_memory import OfRun
+from app.terminal.widgets.selection import Selection
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import OVERVIEW, Location, read_key, read_location
 from app.timeline.slides import find_slide
@@ -39,6 +40,12 @@ class ChainStrip(LiveStrip):
 
     BINDINGS = [bind("home", "first", "blocks.first", "Choose the first block")]
     is_always_marked = True
+
+    @property
+    def is_behind(self) -> bool:
+        """The panels hide the newest block's content, even while the strip shows its box."""
+        selected = self.selected
+        return self.chosen is not None and selected is not None and selected.height < self.picture.height
 
     def action_first(self) -> None:
         self.choose(self.app.world.tree.records[0].hash.hex())
@@ -76,6 +83,8 @@ class ChainView(Panels, View):
     _chosen: OfRun[BlockRecord | None] = None
     _picked: OfRun[str] = ""
     """The block that the user has moved to last. A tip that is merely followed isn't their choice."""
+    _aside: OfRun[tuple[str, Selection | None]] = ("", None)
+    """The held block and its chosen transaction, while a look at the past shows another block."""
 
     def compose(self) -> ComposeResult:
         """Lay out the strip in full width above the block's three panels, which are tabs on small screens."""
@@ -148,12 +157,25 @@ class ChainView(Panels, View):
         holders = get_holders(self.app, world)
         self._fields.show(build_block_fields(world, holders, record, at_us))
         if record is not self._chosen:
+            self._turn_transactions(record)
             self._chosen = record
-            self._transactions.forget_selection()
             self._transactions.show_table(build_transactions_table(world, holders, record))
             ids = [signed.id for signed in record.block.transactions]
-            self._merkle.show(tuple(tuple(digest.hex()[:4] for digest in level) for level in compute_levels(ids)), 0)
+            levels = tuple(tuple(digest.hex()[:4] for digest in level) for level in compute_levels(ids))
+            self._merkle.show(levels, self._transactions.cursor)
         self.fold()
+
+    def _turn_transactions(self, record: BlockRecord) -> None:
+        """Begin another block's transactions afresh. The held block keeps its chosen one."""
+        held = self._strip.chosen
+        if self._chosen is not None and self._chosen.hash.hex() == held:
+            self._aside = held, self._transactions.selection
+        self._transactions.forget_selection()
+        block, selection = self._aside
+        if block == held == record.hash.hex():
+            self._transactions.selection = selection
+        if block != held or block == record.hash.hex():
+            self._aside = "", None
 
     def get_panels(self) -> list[Panel]:
         """Return the panels of the selected block, and the overview."""

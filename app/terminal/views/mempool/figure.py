@@ -26,6 +26,7 @@ class BidQueue(FigureRows):
     _middle = 0
     """The position around which rows are shown. It stays while the cursor moves among them."""
     _rows = 1
+    has_resting_place = True
 
     @property
     def count(self) -> int:
@@ -40,7 +41,7 @@ class BidQueue(FigureRows):
         self.bids = bids
         self._holders = holders
         self.follow_selection()
-        if self.selection is None:
+        if not self.is_holding:
             edge = max(0, bids.taken - 1) if bids.taken < self.count else 0
             self.set_reactive(FigureRows.cursor, max(bids.mine, default=edge))
             self._middle = self._middle if self.is_scrolled else self.cursor

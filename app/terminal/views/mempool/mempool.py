@@ -8,7 +8,6 @@ from functools import cached_property
 from typing import Final
 
 from textual import getters, on
-from textual.actions import SkipAction
 from textual.app import ComposeResult
 from textual.containers import Vertical
 from textual.geometry import Size
@@ -48,12 +47,18 @@ FRAMES_PER_LIST: Final = 6
 """Frames between updates of the lists, which are slower to compute."""
 
 
+class TipInput(PlainInput):
+    """A tip to get a quote for. Escape moves on to the quotes, so that digits switch screens again."""
+
+    BINDINGS = [bind("escape", "app.focus('mempool-tips')", "mempool.leave", "Leave the tip field")]
+
+
 class MempoolView(Panels, View):
     """Shows one node's chain and the transactions competing for its next block."""
 
     app: WalletProgram
 
-    BINDINGS = [*get_bindings("mempool"), bind("escape", "leave_tip", "mempool.leave", "Leave the tip field")]
+    BINDINGS = get_bindings("mempool")
     BESIDE = (0, 0)
     ALL_FROM = Size(170, 44)
     FRAMES = 2  # between updates of the figure and the charts
@@ -88,7 +93,7 @@ class MempoolView(Panels, View):
         yield VirtualTable((), id="mempool-list", classes="panel")
         yield FieldList(classes="panel")
         with Vertical(id="mempool-ladder", classes="panel"):
-            yield PlainInput(placeholder="your tip per gas", type="number", max_length=10, compact=True)
+            yield TipInput(placeholder="your tip per gas", type="number", max_length=10, compact=True)
             yield Static(id="mempool-answer", markup=False)
             yield VirtualTable((), id="mempool-tips")
         yield VirtualTable((), id="mempool-nodes", classes="panel")
@@ -199,12 +204,6 @@ class MempoolView(Panels, View):
     def action_turn(self, step: int) -> None:
         """Switch to the next or previous node."""
         self._choose_node((self._node + step) % self.app.world.node_count)
-
-    def action_leave_tip(self) -> None:
-        """Move from the tip field to the quotes, so that digits switch screens again."""
-        if not self.query_one(Input).has_focus:
-            raise SkipAction
-        self._get_table("tips").focus()
 
     def _choose_node(self, node: int) -> None:
         if node != self._node:

@@ -17,7 +17,7 @@ from textual.widgets import Static
 from app.base.commands import get_command, get_key, name_keys
 from app.base.entities import Entity
 from app.base.formatting import format_clock, format_clock_seconds, name_node
-from app.base.models import Cell, Choice, Column, Explanation
+from app.base.models import Cell, Choice, Column, Explanation, Table
 from app.run.commands.command_words import describe_command
 from app.run.payments.transaction_words import YOU
 from app.run.protocols.board import Board
@@ -77,6 +77,13 @@ class TallyView(FigureView, can_focus=True):
         raise SkipAction
 
 
+def _build_event_table(changes: Sequence[MemberEvent]) -> Table[MemberEvent]:
+    def build_row(event: MemberEvent) -> Row:
+        return Cell(format_clock_seconds(event.time_us), "muted"), Cell(event.text, event.tone)
+
+    return Table("Changes", EVENT_COLUMNS, changes, build_row, identify=lambda event: event, is_newest_first=True)
+
+
 class ConsensusPage(Panels, RunScreen):
     """The tally and its details as tabs. In a tall window, the tally stays above them."""
 
@@ -110,7 +117,7 @@ class ConsensusPage(Panels, RunScreen):
         yield FieldList(empty="Nothing has happened yet", classes="panel")
         yield VirtualTable((), empty="No nodes are taking part.", id="consensus-members", classes="panel")
         yield VoteGrid(classes="panel")
-        yield VirtualTable(EVENT_COLUMNS, id="consensus-events", classes="panel")
+        yield VirtualTable((), id="consensus-events", classes="panel")
         with Horizontal(id="consensus-buttons", classes="buttons"):
             yield Static(id="consensus-chosen", markup=False)
             for index in range(MAX_BUTTONS):
@@ -146,17 +153,13 @@ class ConsensusPage(Panels, RunScreen):
             self.query_one("#consensus-diagram").display = can_trace(world)
             self._choose(self.get_node())
             self._shown_events = get_log(world).get_until(at_us)[::-1]
-            self._events.show(len(self._shown_events), self._get_event_row, self._shown_events.__getitem__)
+            self._events.show_table(_build_event_table(self._shown_events))
         self.fold()
 
     def _fit_members(self) -> None:
         if self._board is not None:
             top = min(self._members.scroll_offset.y, max(0, self._members.count - 1))
             self._members.columns = self._board.measure_columns(slice(top, top + self.size.height))
-
-    def _get_event_row(self, index: int) -> Row:
-        event = self._shown_events[index]
-        return Cell(format_clock_seconds(event.time_us), "muted"), Cell(event.text, event.tone)
 
     def _show_buttons(self, session: Session) -> None:
         self.query_one("#consensus-chosen", Static).update(f"{name_node(self.app.world, self.get_node())}:")

@@ -106,7 +106,7 @@ class NetworkView(Panels, View):
         if self.is_new("node", node):
             panel.forget_selection()
         is_shown = self._panel.display
-        is_scrolled = panel.has_focus or panel.is_scrolled or panel.selection is not None
+        is_scrolled = panel.has_focus or panel.is_scrolled or panel.is_holding
         most = MAX_EVENTS if is_scrolled else panel.canvas.height or MAX_EVENTS
         if self._panel_pace.is_due(session, node, is_shown, most, len(world.history.commands)):
             if is_shown:

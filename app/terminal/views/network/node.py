@@ -116,6 +116,7 @@ class NodePage(Choosing, RunScreen):
         self.app.release_aim(self.aim)
         for lines in self.query(LinesWidget):
             lines.forget_selection()
+        self.query_one(LiveStrip).forget_selection()
 
     # Display ---------------------------------------------------------------------------------------------------------
 

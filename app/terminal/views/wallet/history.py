@@ -56,6 +56,7 @@ class PaymentHistory(PaymentRows):
     words: OfRun[str] = ""
     """The search text."""
     _built_from: OfRun[object] = None
+    is_newest_first = True
 
     def get_key(self, index: int) -> object:
         return self.shown[index].key

@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from functools import partial
 
 import pytest
 from msgspec.structs import replace
@@ -202,3 +203,24 @@ async def test_a_page_that_is_still_opening_changes_nothing_for_the_projector(tm
         app._project()  # as its timer may do now
         assert app.autosave.projection.page == page
         await presenter.until(lambda: app.screen.is_ready)
+
+
+@pytest.mark.parametrize("is_attached_first", [False, True])
+async def test_the_projector_shows_a_live_captions_block_and_then_an_attacks_overview(tmp_path, is_attached_first):
+    async with play(tmp_path, (120, 36), ("network", "chain"), scenario="classroom") as player:
+        await player.advance(90)
+        await player.press("2", "left", "left")
+        block = find_selection(player.app).subject
+        write_caption = partial(player.press, *in_menu("Bookmark"), "A", "enter")
+        if not is_attached_first:
+            await write_caption()
+        async with watch(player) as projector:
+            if is_attached_first:
+                await projector.until(lambda: name_screen(projector.app) == "chain")
+                await write_caption()
+            await projector.until(lambda: find_selection(projector.app).subject == block)
+            await player.press("a")
+            await player.see("Take a payment back")
+            await player.press("enter")
+            await player.advance(30)
+            await projector.see("The honest chain")
