@@ -11,7 +11,7 @@ esc      on the home screen, but not in the tour, and not where it may come from
 ======== ==============================================================================================
 """
 
-from typing import Any
+from typing import Any, Final
 
 from textual.screen import Screen
 
@@ -20,6 +20,8 @@ from app.terminal.shell.keys_in_force import find_bindings
 from app.terminal.shell.program import Program
 from app.terminal.widgets.canvas import PaintedWidget
 from app.terminal.widgets.key_hints import Hint
+
+COMMANDS_THAT_LET_GO: Final = ("run.live", "go.back")
 
 
 def follow_newest(screen: Screen[Any]) -> None:
@@ -45,13 +47,13 @@ def find_newest_hint(app: Program, *, is_in_tour: bool) -> Hint | None:
     if screen.is_modal or not _list_behind(screen) or app.find_work() is not None or _is_for_clicker(app):
         return None
     if is_now_free(app):
-        key, command_id = NOW_KEY, "run.live"
+        key = NOW_KEY
     elif is_escape_free(app) and not is_in_tour:
-        key, command_id = "escape", "go.back"
+        key = "escape"
     else:
         return None
     _, binding = find_bindings(screen).get(key, (None, None))
-    is_reached = binding is not None and binding.id == command_id
+    is_reached = binding is not None and binding.id in COMMANDS_THAT_LET_GO
     return Hint("run.newest", format_key(key), "newest", key, is_pinned=True) if is_reached else None
 
 

@@ -22,7 +22,7 @@ class LinesWidget(ScrolledWidget):
     cursor: OfRun[reactive[int]] = reactive(0)
     selection: OfRun[Selection | None] = None
     """The chosen item, if there is one. In the past, it may not be listed yet."""
-    has_resting_place = False
+    starts_afresh = False
     """Whether the cursor and the view start afresh when the chosen item has left."""
     _pinned: OfRun[Selection | None] = None
     """What was under the cursor when the open menu named it."""
@@ -151,7 +151,7 @@ class LinesWidget(ScrolledWidget):
         former = self.cursor
         was_holding = self.is_holding
         self.cursor = self._find_cursor()
-        if was_holding and not self.is_holding and self.has_resting_place:
+        if was_holding and not self.is_holding and self.starts_afresh:
             self.follow_newest()
         elif self.is_scrolled:
             self._follow_top()
@@ -205,7 +205,7 @@ class LinesWidget(ScrolledWidget):
         self._pinned = self._lent = None
         if pinned is None or not was_lent or self.selection is not None:
             return
-        row = 0 if self.has_resting_place else max(0, min(pinned.row, self.count - 1))
+        row = 0 if self.starts_afresh else max(0, min(pinned.row, self.count - 1))
         if self.is_scrolled:
             self.cursor = row
         else:

@@ -25,7 +25,7 @@ class NodePanel(LinesWidget, CanvasWidget, can_focus=True):
     fields: tuple[NamedValue, ...] = ()
     events: OfRun[tuple[Milestone, ...]] = ()
     is_newest_first = True
-    has_resting_place = True  # only the latest events are kept, so a neighbour would be the oldest for ever
+    starts_afresh = True  # only the latest events are kept, so a neighbour would be the oldest for ever
 
     @property
     def count(self) -> int:

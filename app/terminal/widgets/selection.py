@@ -29,7 +29,7 @@ def build_selection(row: int, rows: int, get_key: GetKey, seen_us: int = 0) -> S
     """Return the selection of the item in a row."""
     above = range(row - 1, max(-1, row - 1 - NEIGHBOURS), -1)
     below = range(row + 1, min(rows, row + 1 + NEIGHBOURS))
-    return Selection(get_key(row), row, rows, tuple(map(get_key, above)), tuple(map(get_key, below)), seen_us)
+    return Selection(get_key(row), row, rows, tuple(map(get_key, above)), tuple(map(get_key, below)), seen_us=seen_us)
 
 
 def follow_choice(

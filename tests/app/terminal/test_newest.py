@@ -303,7 +303,7 @@ async def test_escape_lets_go_of_nothing_where_it_means_something_else(home, whe
         assert strip.chosen is not None
 
 
-async def test_a_look_at_the_past_keeps_the_payment_unless_another_is_chosen(home):
+async def test_viewing_the_past_keeps_the_payment_unless_another_is_chosen(home):
     async with begin(home, views=("wallet",)) as player:
         await go_on(player, 3)
         past_us = player.session.now_us - 1
@@ -322,7 +322,7 @@ async def test_a_look_at_the_past_keeps_the_payment_unless_another_is_chosen(hom
         assert history.selected_key == other != chosen
 
 
-async def test_a_look_at_the_past_keeps_a_blocks_chosen_transaction(home):
+async def test_viewing_the_past_keeps_a_blocks_chosen_transaction(home):
     async with begin(home, size=(120, 36), views=("chain",)) as player:
         await player.press("2")
         table = player.app.get_view().query_one(VirtualTable)
@@ -336,7 +336,7 @@ async def test_a_look_at_the_past_keeps_a_blocks_chosen_transaction(home):
         assert table.selected_key == chosen
 
 
-async def test_a_look_at_the_past_keeps_the_contract_and_its_call(home):
+async def test_viewing_the_past_keeps_the_contract_and_its_call(home):
     async with begin(home, "exchange-pool", views=("contracts",)) as player:
         await player.advance(300)
         await player.press("5")

@@ -26,7 +26,7 @@ class BidQueue(FigureRows):
     _middle = 0
     """The position around which rows are shown. It stays while the cursor moves among them."""
     _rows = 1
-    has_resting_place = True
+    starts_afresh = True
 
     @property
     def count(self) -> int:
