@@ -1,8 +1,9 @@
 """Publishes a contract in a run. Everyone who gets the run can read it, so it names no folder of this computer."""
 
+import re
 from dataclasses import replace
 from pathlib import PureWindowsPath
-from typing import Any
+from typing import Any, Final
 
 from msgspec.json import encode as encode_json
 
@@ -10,6 +11,10 @@ from chain.contracts.artifact import Artifact
 from chain.contracts.compiler_output import get_list, get_table
 from chain.simulation.commands import PublishContract
 from chain.units import NodeId
+
+_INTERFACE_SUFFIX: Final = re.compile(r"(\.(?:vyi|vy|json))(?=$|[\s\[\],)])")
+_FOLDERS: Final = re.compile(r"(?<![^\s\[(])(?=[^\s\[(]*[/\\]).*[/\\]", re.DOTALL)
+"""From the first word with a separator up to the last separator. A folder's name may contain spaces and brackets."""
 
 
 def build_publication(node: NodeId, artifact: Artifact) -> PublishContract:
@@ -19,6 +24,7 @@ def build_publication(node: NodeId, artifact: Artifact) -> PublishContract:
         artifact,
         path=_shorten_path(artifact.path, folder),
         imports=tuple(file._replace(path=_shorten_path(file.path, folder)) for file in artifact.imports),
+        reasons={offset: _drop_folders(reason) for offset, reason in artifact.reasons.items()},
         storage_types={name: _drop_origins(kind) for name, kind in artifact.storage_types.items()},
     )
     return PublishContract(node, encode_json(public.to_json()))
@@ -31,6 +37,12 @@ def _shorten_path(text: str, folder: PureWindowsPath) -> str:
         return text
     is_below = path.is_relative_to(folder) and ".." not in path.parts[len(folder.parts) :]
     return path.relative_to(folder).as_posix() if is_below and folder.name else path.name
+
+
+def _drop_folders(reason: str) -> str:
+    """Return Vyper's reason for a revert with only the file names of the interfaces that it mentions."""
+    *pieces, rest = _INTERFACE_SUFFIX.split(reason)
+    return "".join(_FOLDERS.sub("", piece) for piece in pieces) + rest
 
 
 def _drop_origins(kind: Any) -> Any:

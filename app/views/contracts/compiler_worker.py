@@ -19,6 +19,10 @@ MAX_MESSAGE = 2000
 EVM_VERSION = "prague"
 PRAGMA = re.compile(r"#\s*(?:pragma \s*(?P<evm>evm-)?|@)version (?P<wanted>.*)")
 PATCHES = range(100)
+BUILT_IN = "ethereum.ercs"
+MAX_NAME = 60
+ONE_FILE = "chainroom compiles only one file of Vyper, so it can't import"
+WAYS_ROUND = "Put that code into this file, or open an artifact made with “vyper -f combined_json”."
 
 
 class Pragma(NamedTuple):
@@ -62,6 +66,8 @@ def describe(error: BaseException) -> dict[str, Any]:
         line = int(found[1])
         column = int(found[2])
     text = re.sub(r" \(<unknown>, line \d+\)", "", f"{type(error).__name__}: {message}")
+    if type(error).__name__ == "ModuleNotFound" and not message.startswith(BUILT_IN):
+        text = f"{ONE_FILE} “{message[:MAX_NAME]}”. {WAYS_ROUND}"
     return {"line": line, "column": column, "message": text[:MAX_MESSAGE], "hint": get_hint(error)[:MAX_MESSAGE]}
 
 
@@ -115,7 +121,7 @@ def compile_source(source: str, name: str) -> dict[str, Any]:
         return answer
     series = ".".join(version.split(".")[:2])
     lines = source.split("\n")
-    notes = []
+    overruled = []
     for pragma in list_pragmas(source):
         if pragma.is_for_evm and pragma.wanted != EVM_VERSION:
             problem = f"This source requires the EVM version {pragma.wanted}, but chainroom compiles for {EVM_VERSION}."
@@ -127,8 +133,13 @@ def compile_source(source: str, name: str) -> dict[str, Any]:
             advice = f"Change this line to “# pragma version ^{series}.0”, then correct what the compiler reports."
             return refuse(pragma, f"{problem} {advice}")
         lines[pragma.line - 1] = lines[pragma.line - 1][: pragma.column]  # source maps count lines and columns
-        notes.append(f"Compiled with vyper {version}, although the pragma specifies {pragma.wanted}.")
-    return {**run_vyper("\n".join(lines), name), "notes": notes} if notes else answer
+        overruled.append(pragma.wanted)
+    if not overruled:
+        return answer
+    answer = run_vyper("\n".join(lines), name)
+    used = "chainroom has" if "problems" in answer else "Compiled with"
+    notes = [f"{used} vyper {version}, although the pragma specifies {wanted}." for wanted in overruled]
+    return {**answer, "notes": notes}
 
 
 def run_vyper(source: str, name: str) -> dict[str, Any]:

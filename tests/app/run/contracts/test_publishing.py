@@ -44,3 +44,11 @@ def test_the_paths_that_a_compiler_noted_are_shortened(folder: str) -> None:
     assert b"secret" not in published
     paths = [file.path for file in read_artifact(published).sources]
     assert paths == ["Shop.sol", "parts/Prices.sol", "Owned.sol", imports[-1]]
+
+
+@pytest.mark.parametrize("folder", FOLDERS)
+@pytest.mark.parametrize("reason", ["validate {}", "DynArray[{}, 3] bounds check", "({0}, {0}[2]) bounds check", "a/b"])
+def test_the_reasons_for_reverts_name_only_files(folder: str, reason: str) -> None:
+    artifact = replace(load_artifact("token"), reasons={7: reason.format(f"{folder}IERC20.vyi")})
+    published = read_artifact(build_publication(NodeId(0), artifact).artifact)
+    assert published.reasons == {7: reason.format("IERC20.vyi")}

@@ -1,5 +1,8 @@
 """Solidity in the editor and from files: choosing a language and a contract, libraries, and sharing the result."""
 
+import base64
+import json
+import re
 from dataclasses import replace
 from functools import cache
 
@@ -9,6 +12,7 @@ from textual.widgets import Input, OptionList
 
 from app.run.address_holders import Holders
 from app.run.contracts import contracts
+from app.run.saves.saving import save_session
 from app.run.sharing import read_line, write_line
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
@@ -34,6 +38,15 @@ contract Shop {
 contract Sign {}
 """
 PRICES = "library Prices { function double(uint256 x) external pure returns (uint256) { return 2 * x; } }"
+USES_AN_INTERFACE = """# See docs/notes.vy
+from ethereum.ercs import IERC20
+
+listed: public(HashMap[IERC20, bool])
+
+@external
+def count(tokens: DynArray[IERC20, 3]) -> uint256:
+    return len(tokens)
+"""
 
 
 async def open_editor(app, pilot, key):
@@ -154,3 +167,42 @@ async def test_a_vyper_file_for_another_version_is_opened_with_a_note(start_stil
         await pilot.press("enter")
         await app.wait_until(lambda: "Compiled with vyper" in app.get_text())
         assert list(library.own) == ["Favorites"]
+
+
+@pytest.mark.skipif(not is_compiler_installed(), reason="needs the Vyper compiler")
+async def test_a_vyper_file_that_imports_another_is_told_the_way_round(start_still, library, tmp_path):
+    (tmp_path / "rounding.vy").write_text("HALF: constant(uint256) = 500\n", encoding="utf-8")
+    file = tmp_path / "parcel.vy"
+    file.write_text("# pragma version 0.4.1\nimport rounding\n", encoding="utf-8")
+    async with start_still(size=(80, 24), seconds=0) as (app, pilot):
+        await pilot.press("5", "L")
+        await app.wait_until(lambda: isinstance(app.screen, ArtifactDialog))
+        app.screen.query_one(Input).value = str(file)
+        await pilot.press("enter")
+        await app.wait_until(lambda: "✖" in app.get_text())
+        shown = " ".join(app.get_text().replace("│", " ").split())
+        assert all(words in shown for words in ("only one file", "“rounding”", "open an artifact", "specifies 0.4.1"))
+        assert "Compiled" not in shown
+
+
+@pytest.mark.skipif(not is_compiler_installed(), reason="needs the Vyper compiler")
+async def test_a_deployed_vyper_contract_leaves_no_folder_in_the_save(start_still, library, tmp_path):
+    file = tmp_path / "desk.vy"
+    file.write_text(USES_AN_INTERFACE, encoding="utf-8")
+    async with start_still(seconds=0, scenario="sandbox") as (app, pilot):
+        person = Person(app, pilot)
+        await person.make_wallet(100 * COIN)
+        await pilot.press("5", "L")
+        await app.wait_until(lambda: isinstance(app.screen, ArtifactDialog))
+        app.screen.query_one(Input).value = str(file)
+        await pilot.press("enter")
+        await app.wait_until(lambda: app.screen is app.home and "desk" in library.own)
+        await pilot.press("u")
+        await person.settle()
+        await person.send()
+        save_session(app.saves, app.run_shown, "shared")
+        saved = app.saves.get_entry("shared").path.read_text(encoding="utf-8")
+    (artifact,) = map(base64.b64decode, re.findall(r'"artifact":\s*"([^"]+)"', saved))
+    assert json.loads(artifact)["source"] == USES_AN_INTERFACE
+    assert b"IERC20.vyi" in artifact
+    assert not re.search(rf"builtins|site-packages|{re.escape(tmp_path.name)}", saved + artifact.decode())
