@@ -24,6 +24,7 @@ from app.views.wallet.payment_columns import (
     PaymentColumns,
     Resolve,
     UnclearHeading,
+    find_addresses,
     find_amounts,
     find_columns,
     find_currencies,
@@ -158,10 +159,11 @@ def parse_payments(
     Anybody can choose those names, so they must never spoil a list: if it can't be paid with them counting as
     recipients wherever they stand, its layout is recognised without them.
     """
-    reading = _try_parse(text, find_address, ledger, find_address)
+    parse = partial(_try_parse, text, find_address, ledger, find_holder or find_address)
+    reading = parse(find_address)
     if not reading.problems or find_holder is None:
         return reading
-    plain = _try_parse(text, find_address, ledger, find_holder)
+    plain = parse(find_holder)
     return max(reading, plain, key=_rate_result)
 
 
@@ -171,10 +173,10 @@ def _rate_result(reading: ParsedPayments) -> tuple[bool, int, bool]:
 
 
 def _try_parse(
-    text: str, find_address: FindAddress, ledger: LedgerParameters, find_clue: FindAddress
+    text: str, find_address: FindAddress, ledger: LedgerParameters, find_holder: FindAddress, find_clue: FindAddress
 ) -> ParsedPayments:
     try:
-        return _parse(text, find_address, ledger, find_clue)
+        return _parse(text, find_address, ledger, find_holder, find_clue)
     except csv.Error:
         return ParsedPayments((), (f"a cell has more than {csv.field_size_limit():,} characters",))
     except _UnclearList as error:
@@ -194,7 +196,9 @@ def check_fits_block(payments: Sequence[Transfer], ledger: LedgerParameters, aut
         )
 
 
-def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters, find_clue: FindAddress) -> ParsedPayments:
+def _parse(
+    text: str, find_address: FindAddress, ledger: LedgerParameters, find_holder: FindAddress, find_clue: FindAddress
+) -> ParsedPayments:
     """Parse a text whose layout is recognised by the names that ``find_clue`` knows."""
     resolve = cache(partial(_resolve, find_address=find_clue))
     quoted = read_rows(text, lambda cells: _has_payment(cells, resolve) or is_heading(cells[:MAX_COLUMNS]))
@@ -246,7 +250,28 @@ def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters, find_
     if problems:
         return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems))
     warnings += [*layout.warnings, *_warn_of_commas(rows, layout), *_warn_of_currencies(rows, layout)]
+    warnings += _warn_of_contracts(rows, layout, find_holder, find_address)
     return ParsedPayments(tuple(payments), (), tuple(notes), warnings=tuple(warnings))
+
+
+def _warn_of_contracts(
+    rows: list[WrittenRow], layout: _Layout, find_holder: FindAddress, find_address: FindAddress
+) -> list[str]:
+    """Return a warning for each row whose column of addresses names a contract that isn't paid."""
+    columns = [column for column in find_addresses(layout.heading) if column not in layout.columns[:2]]
+    warnings = []
+    for row in rows:
+        recipient = layout.pick(row)[0]
+        for column in columns:
+            cell = row.cells[column] if column < len(row.cells) else ""
+            contract = None if not cell or _resolve(cell, find_holder) else _resolve(cell, find_address)
+            if contract not in (None, find_address(recipient)):
+                paid = clean(recipient, 40)
+                warnings.append(
+                    f"Line {row.line} pays {paid}, not the contract “{clean(cell, 64)}” under "
+                    f"“{layout.heading[column]}”. To pay the contract, write its name in place of {paid}."
+                )
+    return warnings
 
 
 def _warn_of_commas(rows: list[WrittenRow], layout: _Layout) -> list[str]:

@@ -109,6 +109,12 @@ def find_amounts(cells: Sequence[str]) -> list[int]:
     return sorted({*plain, *_find_named(cells, FACTOR)}) if plain else mentions
 
 
+def find_addresses(titles: Sequence[str]) -> list[int]:
+    """Return the columns that are named like the address to pay, such as “Wallet”."""
+    sources = _find_named(titles, ACCOUNT)
+    return [column for column in _find_named(titles, ADDRESS, RECIPIENT) if column not in sources]
+
+
 def find_currencies(titles: Sequence[str]) -> list[int]:
     """Return the columns that may say what is to be paid, such as “Token address”."""
     return [column for column, title in enumerate(titles) if re.search(rf"\b({CURRENCY})\b", fold_heading(title))]

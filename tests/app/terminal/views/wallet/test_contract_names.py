@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from app.run.contracts.calls import build_create
 from app.run.saves.starting import Source
 from app.terminal.shell.dialogs import SUBMIT_KEY
@@ -126,3 +128,19 @@ async def test_a_refusal_offers_the_name_under_which_a_bundled_contract_is_liste
         await player.see("enter its whole name: dollar.")
         await player.press(*"dollar", "enter", "1", "enter")
         await player.see("dollar is a contract.")
+
+
+@pytest.mark.parametrize(
+    "text", ["Name,Address,Amount\nSyrup,Waffle (token),1", "Name,Amount,Wallet\nSyrup,1,Waffle (token)"]
+)
+async def test_a_list_that_ignores_a_contract_among_its_addresses_says_so(tmp_path: Path, text: str) -> None:
+    async with play_with_coins(tmp_path, (120, 36)) as player:
+        player.app.wallets.address_book.add("Syrup", STRANGER)
+        await deploy_waffle(player)
+        player.wallet.form.several = text
+        await player.press("plus", SUBMIT_KEY)
+        await player.see("Line 2 pays Syrup, not the contract “Waffle (token)”")
+        await player.press("enter")
+        review = await player.expect(ReviewDialog)
+        [payment] = review.draft.transaction.action.get_payments()
+        assert encode_address(payment.recipient) == STRANGER
