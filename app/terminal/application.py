@@ -35,7 +35,7 @@ from app.terminal.shell.themes import DEFAULT_THEME
 from app.terminal.widgets.internals import is_modifier
 from app.terminal.widgets.phase import Phase
 from app.terminal.widgets.prose import PROSE_CELLS
-from app.terminal.widgets.top_line import remove_top_line, show_top_line
+from app.terminal.widgets.top_line import SMALL_WINDOW, is_window_small, remove_top_line, show_top_line
 from app.terminal.widgets.workers import start_worker
 
 if TYPE_CHECKING:
@@ -108,6 +108,7 @@ class ChainroomApp(NavigableProgram):
         """None unless the tour has been on since the program started."""
         self._is_projected = False
         """Whether ``chainroom watch`` is attached."""
+        self._has_top_line = False
         self.input_queue.intercept = self._intercept
 
     @cached_property
@@ -210,14 +211,11 @@ class ChainroomApp(NavigableProgram):
         self.clock.start()
         self.set_interval(NOTE_EVERY_S, lambda: start_worker(self, self.write_journal))
         self.set_interval(PROJECT_EVERY_S, self._project)
-        self.screen_change_signal.subscribe(self, lambda _: self._show_projector())
+        self.screen_change_signal.subscribe(self, lambda _: self._show_top_line())
 
     async def write_journal(self) -> None:
         """Append the run's latest changes to its journal, and look whether a second screen reads them."""
-        was_projected = self._is_projected
         self._is_projected = self.autosave.keep_spectators()
-        if was_projected and not self._is_projected:
-            remove_top_line(self)
         self._renew_projection()
         await self.delivery.write(self.autosave.write_changes)
 
@@ -225,7 +223,7 @@ class ChainroomApp(NavigableProgram):
         """Pass another page or account on to the second screen at once."""
         if self._renew_projection():
             start_worker(self, self.write_journal)
-        self._show_projector()
+        self._show_top_line()
 
     def _renew_projection(self) -> bool:
         """Note what the second screen is to show, and return whether that has changed."""
@@ -243,15 +241,23 @@ class ChainroomApp(NavigableProgram):
         self.autosave.projection = projection
         return is_new
 
-    def _show_projector(self) -> None:
-        """Say whether the second screen shows the same as this one, if there is one."""
-        if self._is_projected and self.is_running and self.life_cycle.phase is Phase.READY:
+    def _show_top_line(self) -> None:
+        """Say whether a second screen shows the same as this one. Without one, say so if the window is small."""
+        if not self.is_running or self.life_cycle.phase is not Phase.READY:
+            return
+        is_small = is_window_small(self)
+        if self._is_projected:
             from app.terminal.timeline.locations import is_stage_ready
             from app.terminal.timeline.projector import FOLLOWS, describe_projector
 
             if is_stage_ready(self):
                 text = describe_projector(self)
                 show_top_line(self, text, is_warning=text is not FOLLOWS)
+        elif is_small:
+            show_top_line(self, SMALL_WINDOW, is_warning=False)
+        elif self._has_top_line:
+            remove_top_line(self)
+        self._has_top_line = self._is_projected or is_small
 
     def _prepare_pages(self, step: int = 0) -> None:
         """Prepare the pages that are slow to open, one step in each pause of the user."""
@@ -349,7 +355,7 @@ class ChainroomApp(NavigableProgram):
     def show(self) -> None:
         """Update the top screen, or the one below a dialog. Changes neither the run nor files; see ``follow_run``."""
         self.delivery.draw(has_bars=True)
-        self._show_projector()
+        self._show_top_line()
 
     def show_hints(self) -> None:
         """Update only the key line."""

@@ -1,13 +1,23 @@
 """A line that the application puts at the top of any screen, without that screen's help."""
 
-from typing import Any
+from typing import Any, Final
 
 from textual.app import App
+from textual.geometry import Size
 from textual.screen import Screen
 from textual.widgets import Static
 
 from app.terminal.widgets.header import HeaderBar
 from app.terminal.widgets.internals import list_screens
+
+COMFORTABLE: Final = Size(80, 24)
+SMALL_WINDOW: Final = f"Small window: below {COMFORTABLE.width}×{COMFORTABLE.height}, text may be cut."
+
+
+def is_window_small(app: App[Any]) -> bool:
+    """Return whether to say so. A phone's window can't be made larger, and has layouts of its own."""
+    is_small = app.size.width < COMFORTABLE.width or app.size.height < COMFORTABLE.height
+    return is_small and not app.has_class("-touched")
 
 
 class TopLine(Static):
