@@ -24,7 +24,7 @@ from app.cli.secrets import PasswordSource, password_options
 
 if TYPE_CHECKING:
     from app.base.storage.saves import SaveDocument, SaveEntry
-    from app.run.saves.transfer import Side
+    from app.run.saves.transfer import Edit, Side
     from app.server.classroom.keys import ClassKeys
     from chain.replay import Bookmark
 
@@ -129,29 +129,36 @@ def _list_bookmarks(document: "SaveDocument") -> "list[Bookmark]":
         return []
 
 
-def _warn_of_notes(document: "SaveDocument") -> None:
+def _warn_of_notes(*documents: "SaveDocument") -> None:
     from app.timeline.slides import describe_notes
 
-    if warning := describe_notes(_list_bookmarks(document)):
-        note(warning)
+    bookmarks = [bookmark for document in documents for bookmark in _list_bookmarks(document)]
+    if warning := describe_notes(bookmarks):
+        note(f"{warning} For a file without any, export again with --without-notes --force.")
 
 
 @saves.command("export", short_help="Copy a saved run to a file.")
 @click.argument("name", shell_complete=offer("save"))
 @click.argument("target", type=click.Path(path_type=Path))
 @click.option("--with-keys", is_flag=True, help="For a class: include the students' keys, encrypted with a password.")
+@click.option("--without-notes", is_flag=True, help="Leave your speaker notes out of the copy.")
 @password_options
 @force_option
 @saves_option
-def export_save(name: str, target: Path, with_keys: bool, password: PasswordSource, force: bool) -> None:
+def export_save(
+    name: str, target: Path, with_keys: bool, without_notes: bool, password: PasswordSource, force: bool
+) -> None:
     """Copy the saved run NAME to TARGET, a file or a directory.
 
     The suffix selects the format: .cast for an asciinema recording, .html for a handout with a picture of every
     bookmark, .png or .svg for a picture of the end, .csv for a table of blocks and transactions. Any other suffix
     produces a save file. Use --with-keys to move a class to another computer.
     """
+    from app.timeline.slides import drop_notes
+
+    edit = drop_notes if without_notes else None
     if with_keys:
-        target = _export_class(name, target, password, force)
+        target = _export_class(name, target, password, force, edit)
     elif (suffix := target.suffix.lower()) in FORMATS:
         from pkgutil import resolve_name
 
@@ -165,6 +172,8 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
 
         document = read_save(name)
         origin = [link_source(open_saves(), name, document)] if suffix in _SCREENS else []
+        if edit is not None:
+            document = edit(document)
         if not (name == LAST or is_line(name) or is_lesson(document)):
             title = Path(name).stem.replace("-", " ")  # several recordings share a scenario
             document["scenario"]["title"] = title[:1].upper() + title[1:]
@@ -177,7 +186,7 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
         if suffix == ".html":  # the other formats leave the notes out
             _warn_of_notes(document)
     else:
-        target = _export_run(name, target, force)
+        target = _export_run(name, target, force, edit)
     if target.suffix.lower() not in ("", ".json", *FORMATS):
         note(
             f"{target.name} is a save file. chainroom can't convert runs to {target.suffix}. "
@@ -186,7 +195,7 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
     print_text(f"exported to {target}", target)
 
 
-def _export_run(name: str, target: Path, force: bool) -> Path:
+def _export_run(name: str, target: Path, force: bool, edit: "Edit | None") -> Path:
     """Export a save without keys. An automatic one takes its class along, while a named one is for sharing."""
     from app.cli.sources import open_saves_for
     from app.run.saves import transfer
@@ -196,12 +205,13 @@ def _export_run(name: str, target: Path, force: bool) -> Path:
     found = open_saves_for(name)
     record = transfer.find_saved_class(found, name)
     is_automatic = found.get_entry(name).is_automatic
-    target = transfer.export_save(found, name, target, record if is_automatic else None, overwrite=force)
+    target = transfer.export_save(found, name, target, record if is_automatic else None, overwrite=force, edit=edit)
     if record is not None:
         content = "the class's names and answers, but no keys" if is_automatic else "no answers and no keys"
         note(f"The file has {content}. To move the class to another computer, add --with-keys.")
-    with suppress(ChainroomError):  # a save of a newer release is copied without being understood
-        _warn_of_notes(read_run(found, name))
+    if edit is None:
+        with suppress(ChainroomError):  # a save of a newer release is copied without being understood
+            _warn_of_notes(read_run(found, name))
     return target
 
 
@@ -213,7 +223,7 @@ def _open_keys() -> "ClassKeys":
     return ClassKeys(Authenticator(read_secret(get_home() / "server.key", note)), note)
 
 
-def _export_class(name: str, target: Path, password: PasswordSource, force: bool) -> Path:
+def _export_class(name: str, target: Path, password: PasswordSource, force: bool, edit: "Edit | None") -> Path:
     """Export a class with its keys, as it is now even if its server was killed. Return the file."""
     from app.base.formatting import plural
     from app.base.storage.errors import MissingFile
@@ -221,7 +231,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     from app.run.saves.last_run import save_killed
     from app.run.saves.states import read_run
     from app.run.saves.transfer import find_saved_class
-    from app.server.classroom.keys import export_class
+    from app.server.classroom.keys import export_class, find_other_runs
 
     if target.suffix.lower() in FORMATS:
         raise click.UsageError(f"A {target.suffix} file can't hold keys. Use a name that ends in .json")
@@ -235,10 +245,13 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     if record is None:
         raise click.ClickException(f"No one has joined the run {name}, so it has no keys.")
     secret = password.read(is_new=True)
-    target, count = export_class(found, name, target, record, keys=_open_keys(), password=secret, overwrite=force)
+    target, count = export_class(
+        found, name, target, record, keys=_open_keys(), password=secret, overwrite=force, edit=edit
+    )
     keys = plural(count, "key")
     note(f"The file contains the whole class {record.title} with its answers, and {keys} encrypted with your password.")
-    _warn_of_notes(document)
+    if edit is None:
+        _warn_of_notes(document, *find_other_runs(found, name, record).values())
     return target
 
 

@@ -11,8 +11,9 @@ import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from operator import attrgetter
-from typing import Final
+from typing import Any, Final
 
+import msgspec
 from msgspec.structs import replace
 
 from app.base.formatting import plural
@@ -20,8 +21,9 @@ from app.base.storage.accounts import WalletAccount
 from app.run.lesson_records import read_record
 from app.run.playback import LONGEST_TICK_S
 from app.run.session import FOUND, SPEEDS, Session
+from app.run.tag import pin_tag
 from app.timeline.locations import LOCATION, read_account, read_location
-from chain.replay import Bookmark
+from chain.replay import Bookmark, read
 from chain.units import SECOND
 
 WAY_S: Final = 2.5
@@ -49,6 +51,12 @@ def is_caption(bookmark: Bookmark) -> bool:
 def hide_notes(bookmarks: Iterable[Bookmark]) -> list[Bookmark]:
     """Return bookmarks for an audience. Earlier releases kept a lesson's record in the note, which has to stay."""
     return [bookmark if read_record(bookmark) else replace(bookmark, note="") for bookmark in bookmarks]
+
+
+def drop_notes(document: dict[str, Any]) -> dict[str, Any]:
+    """Return a copy of a saved run without its speaker notes. Raises InvalidReplay if it can't be read."""
+    bookmarks = hide_notes(read(document).bookmarks)
+    return pin_tag(document | {"bookmarks": msgspec.to_builtins(bookmarks)}, document)
 
 
 def describe_notes(bookmarks: Iterable[Bookmark]) -> str:

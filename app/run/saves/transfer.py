@@ -2,6 +2,7 @@
 
 import secrets
 from collections import Counter
+from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -29,6 +30,8 @@ from chain.replay import read
 
 Side = Literal["here", "file"]
 """One of the two copies of a class in an import."""
+Edit = Callable[[SaveDocument], SaveDocument]
+"""Returns what is exported of a run."""
 
 
 class ImportedClass(NamedTuple):
@@ -50,11 +53,18 @@ def find_saved_class(saves: Saves, name: str, *, is_wanted: bool = False) -> Cla
 
 
 def export_save(
-    saves: Saves, name: str, target: Path, record: ClassRecord | None, *, overwrite: bool, more: Tables | None = None
+    saves: Saves,
+    name: str,
+    target: Path,
+    record: ClassRecord | None,
+    *,
+    overwrite: bool,
+    more: Tables | None = None,
+    edit: Edit | None = None,
 ) -> Path:
     """Write a copy of a save with the record of its class, or else without any answers. Return the file.
 
-    Raises the errors of ``Saves.export``.
+    Raises the errors of ``Saves.export``, and with ``edit`` also those of ``read_run``.
     """
     if record is not None:
         record = advance_landmarks(record, _list_present_runs(saves, record))
@@ -63,6 +73,8 @@ def export_save(
         saved = read_run(saves, name)
         if record is not None or read_highlight(saved, NOTES):
             document = _put_notes(saved, record)
+    if edit is not None:
+        document = edit(document or read_run(saves, name))
     write = partial(write_file, request=Request.FORCE if overwrite else None)
     return saves.export(name, target, write=write, more=more, document=document)
 

@@ -24,7 +24,7 @@ from app.base.storage.saves import CLASS_TABLE, SaveDocument, Saves, open_save_f
 from app.run.classes.record import ClassRecord
 from app.run.saves.saved_classes import find_network, find_run
 from app.run.saves.states import list_states, read_run
-from app.run.saves.transfer import export_save, import_save
+from app.run.saves.transfer import Edit, export_save, import_save
 from app.server.authentication import Authenticator
 from chain.replay import read
 from chain.simulation.commands import TakeNode
@@ -90,6 +90,14 @@ class ClassKeys:
                         table.remove(doc_ids=[row.doc_id])
 
 
+def find_other_runs(saves: Saves, name: str, record: ClassRecord) -> dict[str, SaveDocument]:
+    """Return the present runs of a class that go into an export beside one of its saves."""
+    states = list_states(saves)
+    present = zip(_RUNS, (find_network(states, record), find_run(states, record, record.lesson)), strict=True)
+    name = saves.get_entry(name).name
+    return {part: state.document for part, state in present if state is not None and state.entry.name != name}
+
+
 def export_class(
     saves: Saves,
     name: str,
@@ -99,23 +107,24 @@ def export_class(
     password: Secret[str],
     *,
     overwrite: bool,
+    edit: Edit | None = None,
 ) -> tuple[Path, int]:
     """Write a save to a file, with the record, the present runs and the keys of its class.
 
     Return the file and the number of keys. Raises StorageError.
     """
     check_password(password)
-    states = list_states(saves)
-    present = zip(_RUNS, (find_network(states, record), find_run(states, record, record.lesson)), strict=True)
     name = saves.get_entry(name).name
-    runs = {part: state.document for part, state in present if state is not None and state.entry.name != name}
+    runs = find_other_runs(saves, name, record)
+    if edit is not None:
+        runs = {part: edit(document) for part, document in runs.items()}
     documents = [read_run(saves, name), *runs.values()]
     people = {(owner.name, owner.address) for document in documents for owner in _list_owners(document)}
     people.update((student.key_name, student.address) for student in record.students)
     texts = sorted({key.hex() for person in people if (key := keys.find(*person)) is not None})
     vault = encryption.close_box(Secret(json.dumps(texts)), NO_PASSPHRASE, password, encryption.MODERATE)
     more = {CLASS_TABLE: {"1": {"keys": vault, **runs}}}
-    return export_save(saves, name, target, record, overwrite=overwrite, more=more), len(texts)
+    return export_save(saves, name, target, record, overwrite=overwrite, more=more, edit=edit), len(texts)
 
 
 def import_class(

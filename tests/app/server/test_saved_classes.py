@@ -77,6 +77,29 @@ def test_the_shown_command_continues_its_class_and_a_full_one_grows(serve) -> No
     assert "now has 30 nodes" in larger.output.read_text()
 
 
+def test_a_class_can_be_exported_without_the_notes_of_any_of_its_runs(serve, tmp_path: Path) -> None:
+    home = tmp_path / "home"
+    first = serve("--class", "--set", "network.nodes=4")
+    join(first, "Ana")
+    ask(first, "PUT", "/class/lesson", name="forks").raise_for_status()
+    kill(first)
+    carried = tmp_path / "monday.json"
+    export = ("saves", "export", "last", carried, "--with-keys", "--password-stdin", "--force")
+    assert "speaker note" not in run_in(home, *export).stderr
+    saves = Saves(home / "saves")
+    for entry in saves.get_entries():
+        document = saves.read(entry.name)
+        bookmarks = [*document.get("bookmarks", ()), {"time_us": 0, "name": "Start", "note": "Pelican"}]
+        saves.write(entry.name, document | {"bookmarks": bookmarks, "format_version": 3}, overwrite=True)
+
+    assert "2 speaker notes" in run_in(home, *export).stderr
+    assert carried.read_text().count("Pelican") == 2
+    assert "speaker note" not in run_in(home, *export, "--without-notes").stderr
+    assert "Pelican" not in carried.read_text()
+    other = tmp_path / "other"
+    assert "To continue the class" in run_in(other, "saves", "import", carried, "--password-stdin").stdout
+
+
 def test_a_class_moves_in_one_file_and_gets_new_accounts_without_its_keys(serve, tmp_path: Path) -> None:
     home = tmp_path / "home"
     first = serve("--class", "--set", "network.nodes=4")

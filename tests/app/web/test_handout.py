@@ -60,6 +60,35 @@ def test_an_export_says_so_if_it_contains_speaker_notes(tmp_path: Path, monkeypa
     assert ("speaker note" in result.stderr) == (b"Pelican" in target.read_bytes())
 
 
+@pytest.mark.parametrize("suffix", [".html", ".json"])
+def test_the_advised_export_has_no_speaker_notes_and_the_save_keeps_them(tmp_path: Path, monkeypatch, suffix) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    old_record = Bookmark(TimeUs(2 * SECOND), "Done", "Step 1 of 3")
+    Saves(tmp_path / "saves").write("talk", record_run(Bookmark(TimeUs(SECOND), "A fork", "Pelican"), old_record))
+    saved = (tmp_path / "saves/talk.json").read_bytes()
+    target = tmp_path / f"shared{suffix}"
+    export = ["saves", "export", "talk", str(target)]
+    advised = re.findall(r"--[a-z-]+", CliRunner().invoke(cli, export).stderr)
+    result = CliRunner().invoke(cli, [*export, *advised])
+    assert (result.exit_code, result.stderr) == (0, "")
+    assert b"Pelican" not in target.read_bytes()
+    assert b"A fork" in target.read_bytes()
+    assert (tmp_path / "saves/talk.json").read_bytes() == saved
+    if suffix == ".json":
+        assert b"Step 1 of 3" in target.read_bytes()
+        assert CliRunner().invoke(cli, ["replay", str(target)]).exit_code == 0
+
+
+@pytest.mark.parametrize("change", [{"rules_version": 999}, {"bookmarks": [{"remark": "Pelican"}]}])
+def test_a_save_that_cannot_be_read_is_not_exported_without_notes(tmp_path: Path, monkeypatch, change) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    Saves(tmp_path / "saves").write("talk", record_run(Bookmark(TimeUs(SECOND), "A fork", "Pelican")) | change)
+    target = tmp_path / "shared.json"
+    assert CliRunner().invoke(cli, ["saves", "export", "talk", str(target), "--without-notes"]).exit_code == 1
+    assert not target.exists()
+    assert CliRunner().invoke(cli, ["saves", "export", "talk", str(target)]).exit_code == 0
+
+
 def test_a_run_without_bookmarks_has_a_scene_at_its_end() -> None:
     assert re.search(r"<time>[0:]+40</time><b>\w", build_handout(record_run()))
 
