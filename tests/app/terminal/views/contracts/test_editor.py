@@ -170,7 +170,7 @@ async def test_a_vyper_file_for_another_version_is_opened_with_a_note(start_stil
 
 
 @pytest.mark.skipif(not is_compiler_installed(), reason="needs the Vyper compiler")
-async def test_a_vyper_file_that_imports_another_is_told_the_way_round(start_still, library, tmp_path):
+async def test_a_vyper_file_that_imports_another_is_refused_with_advice(start_still, library, tmp_path):
     (tmp_path / "rounding.vy").write_text("HALF: constant(uint256) = 500\n", encoding="utf-8")
     file = tmp_path / "parcel.vy"
     file.write_text("# pragma version 0.4.1\nimport rounding\n", encoding="utf-8")
