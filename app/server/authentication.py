@@ -32,6 +32,7 @@ DEV_BODY_LIMIT_BYTES: Final = 16 * 1024 * 1024
 """On a dev chain, where test suites load whole states."""
 HEALTH: Final = ("/healthz", "/readyz")
 """Paths that accept any host name, since orchestrators use the container's address."""
+_IS_COUNTED: Final = "chainroom.is_counted"
 
 
 class Grant(NamedTuple):
@@ -91,7 +92,8 @@ def _read_key_file(path: Path) -> bytes:
     return secret
 
 
-def _read_token(connection: HTTPConnection) -> Grant | None:
+def read_token(connection: HTTPConnection) -> Grant | None:
+    """Return the content of a request's token, even if that is another class's, or None if it has no valid one."""
     access: Authenticator = connection.app.state.access
     scheme, _, token = connection.headers.get("authorization", "").partition(" ")
     return access.read(token.strip()) if scheme.lower() == "bearer" else None
@@ -99,24 +101,31 @@ def _read_token(connection: HTTPConnection) -> Grant | None:
 
 def read_grant(connection: HTTPConnection) -> Grant | None:
     """Return the grant of a request's or WebSocket's token, or None if it has no valid one for this class."""
-    grant = _read_token(connection)
+    grant = read_token(connection)
     limited: Grant | None = grant and connection.app.state.classroom.members.limit_grant(grant)
     return limited
 
 
 async def find_grant(connection: HTTPConnection) -> Grant:
     """Return the grant of a request's token, and count the request. Raises HTTPException."""
-    access = connection.app.state.access
     grant = read_grant(connection)
-    if grant is None and _read_token(connection):
+    if grant is None and read_token(connection):
         raise HTTPException(403, "This token belongs to another class.")
     if grant is None:
         raise HTTPException(401, "This needs a valid token.", {"WWW-Authenticate": "Bearer"})
-    if wait_s := access.rate_limit.count(grant):
+    count_request(connection, grant)
+    return grant
+
+
+def count_request(connection: HTTPConnection, grant: Grant) -> None:
+    """Count a request towards its token's rate, unless that has been done. Raises HTTPException."""
+    if connection.scope.get(_IS_COUNTED):
+        return
+    connection.scope[_IS_COUNTED] = True
+    if wait_s := connection.app.state.access.rate_limit.count(grant):
         raise HTTPException(
             429, "There were too many requests with this token. Wait a moment.", {"Retry-After": str(int(wait_s) + 1)}
         )
-    return grant
 
 
 def allow(role: Role) -> Callable[[Grant], Coroutine[Any, Any, Grant]]:

@@ -7,6 +7,7 @@ from fastapi import FastAPI
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
 from app.server.errors import HANDLERS
+from app.server.presses import Presses
 from app.server.routes.bait import bait
 from app.server.routes.classroom import projector
 from app.server.routes.controls import controls
@@ -28,6 +29,7 @@ def build_class_api(room: Classroom, access: Authenticator, **options: Any) -> F
     api.state.host = room.host
     api.state.access = access
     api.state.classroom = room
+    api.state.presses = Presses()
     for router in ROUTERS:
         api.include_router(router)
     return api

@@ -84,7 +84,8 @@ async def _find_field(request: Request, error: InvalidInput | RuleBroken) -> str
     return names[0] if len(names) == 1 and isinstance(error, InvalidInput) else ""
 
 
-async def _handle_error(request: Request, error: Any) -> JSONResponse:
+async def handle_error(request: Request, error: Any) -> JSONResponse:
+    """Return the response to an exception of a kind in ``HANDLERS``."""
     if isinstance(error, HTTPException):
         return build_error(error.status_code, error.detail, headers=error.headers)
     if isinstance(error, RequestValidationError):
@@ -115,5 +116,5 @@ async def _handle_error(request: Request, error: Any) -> JSONResponse:
 
 
 HANDLERS: Final[dict[Any, Any]] = dict.fromkeys(
-    (HTTPException, RequestValidationError, ChainroomError, OSError, MemoryError), _handle_error
+    (HTTPException, RequestValidationError, ChainroomError, OSError, MemoryError), handle_error
 )

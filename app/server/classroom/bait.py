@@ -3,6 +3,7 @@
 Nothing reaches the chain, where everybody could see who has signed. Only the counts are saved.
 """
 
+import secrets
 from typing import Any, Final, Literal, NamedTuple
 
 import msgspec
@@ -82,6 +83,7 @@ LURES: Final[dict[BaitName, Lure]] = {
 class BaitModel(BaseModel):
     """The request as a page shows it. It never says who has signed."""
 
+    id: str = Field(description="Identifies the drill until the server restarts.")
     story: str
     preview: list[str] = Field(description="What the wallet says about the transaction.")
     figure: dict[str, Any] = Field(description="Both of these as the figure `wallet`.")
@@ -104,6 +106,7 @@ class DrillAnswer(NamedTuple):
 class Bait(BaseModel):
     """One request, and the answers to it."""
 
+    id: str = Field(default_factory=lambda: secrets.token_hex(8), exclude=True)
     name: BaitName = "bonus"
     text: str = ""
     """The teacher's own message."""
@@ -156,6 +159,7 @@ class Bait(BaseModel):
         message = Message("message", "New message" if self.text else lure.sender, "plain", self.story)
         figure = WalletFigure(sentence="", title="Your wallet", assets=ASSETS, message=message, review=review)
         return BaitModel(
+            id=self.id,
             story=message.text,
             preview=[*review.effects, *(warning.text for warning in review.warnings)],
             figure=msgspec.to_builtins(figure),

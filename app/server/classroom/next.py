@@ -100,7 +100,8 @@ async def press_next(room: Classroom, key: str, values: Values, *, solves: bool 
 def _identify(room: Classroom, move: NextMove) -> str:
     progress = room.get_progress()
     step = len(progress.reached) if progress else 0
-    return f"{get_stage(room).position} {step} {len(room.questions.list_all())} {move.name or move.label}"
+    key = f"{get_stage(room).position} {step} {len(room.questions.list_all())} {move.name or move.label}"
+    return key if room.bait is None else f"{key} {room.bait.id}"
 
 
 def _find_move(room: Classroom, values: Values) -> NextMove | None:

@@ -7,11 +7,16 @@ from fastapi import Body
 from app.course.lesson import MAX_LETTERS
 from app.server.authentication import is_teacher
 from app.server.classroom.bait import Bait, BaitName
+from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
-from app.server.routes.classroom import Own, Room
+from app.server.routes.classroom import Own, Room, TargetId, check_target
 
 bait = build_router("class")
+
+
+def _check_drill(room: Classroom, drill_id: str) -> None:
+    check_target(drill_id, None if room.bait is None else room.bait.id, "drill")
 
 
 @bait.put("/bait", dependencies=is_teacher)
@@ -25,9 +30,13 @@ async def send_bait(
 
 @bait.put("/bait/hands", dependencies=is_teacher)
 async def count_hands_for_bait(
-    room: Room, signs: Annotated[bool, Body(strict=True)], count: Annotated[int, Body(strict=True, ge=0, le=999)]
+    room: Room,
+    signs: Annotated[bool, Body(strict=True)],
+    count: Annotated[int, Body(strict=True, ge=0, le=999)],
+    drill_id: TargetId = "",
 ) -> None:
     """Enter how many without a phone would sign, or how many would not."""
+    _check_drill(room, drill_id)
     request = room.drill.get_open()
     signed, rejected = request.hands
     request.hands = (count, rejected) if signs else (signed, count)
@@ -35,8 +44,9 @@ async def count_hands_for_bait(
 
 
 @bait.post("/bait/result", dependencies=is_teacher)
-async def reveal_bait(room: Room) -> None:
+async def reveal_bait(room: Room, drill_id: TargetId = "") -> None:
     """Show everybody how many have signed, and what was wrong with the request."""
+    _check_drill(room, drill_id)
     if room.bait is None:
         raise Refusal("", "Send the bait first.")
     room.bait.reveal(room.roster)
@@ -44,13 +54,17 @@ async def reveal_bait(room: Room) -> None:
 
 
 @bait.delete("/bait", dependencies=is_teacher)
-async def close_bait(room: Room) -> None:
+async def close_bait(room: Room, drill_id: TargetId = "") -> None:
     """Remove the request from all pages."""
+    _check_drill(room, drill_id)
     room.drill.bait = None
     await room.host.store()
 
 
 @bait.post("/me/bait")
-async def answer_bait(room: Room, node: Own, signs: Annotated[bool, Body(embed=True, strict=True)]) -> None:
+async def answer_bait(
+    room: Room, node: Own, signs: Annotated[bool, Body(embed=True, strict=True)], drill_id: TargetId = ""
+) -> None:
     """Sign or reject the request. Only the first answer counts."""
+    _check_drill(room, drill_id)
     room.drill.get_open().answer(room.roster.get(node), signs=signs)

@@ -14,6 +14,7 @@ from starlette.requests import HTTPConnection
 from app.server.authentication import allow
 from app.server.errors import Problem
 from app.server.host import SessionHost
+from app.server.routes.once import KEY, answer_once
 from app.server.text_check import check_text
 from chain.units import Address
 from chain.wallet.address import encode_address
@@ -74,19 +75,24 @@ class Paging:
 Part = Annotated[Paging, Depends()]
 
 
-class _TaggedRoute(APIRoute):
-    """Adds ETags to responses, and answers "not modified" if the client has the current one."""
+class _Route(APIRoute):
+    """Takes a repeated write only once. Adds ETags, and answers "not modified" if the client has the current one."""
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         handle = super().get_route_handler()
 
-        async def answer(request: Request) -> Response:
+        async def answer_with_tag(request: Request) -> Response:
             response = await handle(request)
             if request.method == "GET" and response.status_code == 200:
                 response.headers["ETag"] = tag = f'"{blake2b(response.body, digest_size=12).hexdigest()}"'
                 if tag in request.headers.get("if-none-match", ""):
                     return Response(status_code=304, headers={"ETag": tag})
             return response
+
+        async def answer(request: Request) -> Response:
+            if not request.headers.get(KEY):
+                return await answer_with_tag(request)
+            return await answer_once(request, f"{request.method} {self.path.removeprefix(PREFIX)}", answer_with_tag)
 
         return answer
 
@@ -96,4 +102,4 @@ def build_router(name: str) -> APIRouter:
     readers = [Depends(allow("reader")), Depends(HTTPBearer(auto_error=False))]  # the second adds the scheme to OpenAPI
     checks = [*readers, Depends(check_text)]
     path = f"{PREFIX}/{name}"
-    return APIRouter(prefix=path, tags=[name], route_class=_TaggedRoute, dependencies=checks, responses=ERRORS)
+    return APIRouter(prefix=path, tags=[name], route_class=_Route, dependencies=checks, responses=ERRORS)

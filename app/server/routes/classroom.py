@@ -38,6 +38,9 @@ from chain.errors import CommandRefused
 Short = Annotated[str, Body(min_length=1, max_length=120)]
 Entries = Annotated[dict[str, Annotated[str, Field(max_length=120)]], Body(embed=True)]
 """What was entered in the form of a lesson's step."""
+TargetId = Annotated[
+    str, Body(embed=True, alias="id", max_length=120, description="The `id` of what you mean. Nothing else is changed.")
+]
 
 
 async def _get_classroom(connection: HTTPConnection) -> Classroom:
@@ -70,6 +73,19 @@ def _identify_run(room: Classroom) -> str:
 
 Room = Annotated[Classroom, Depends(_get_classroom)]
 Own = Annotated[int, Depends(_get_own_node)]
+
+
+def check_target(meant_id: str, present_id: str | None, kind: str) -> None:
+    """Refuse an order that names a question, a drill or a lesson other than the present one. Raises CommandRefused."""
+    if meant_id not in ("", present_id):
+        raise CommandRefused("command/target", f"That {kind} is over, so nothing was done.")
+
+
+async def check_student(room: Classroom, node: int, meant_id: str) -> None:
+    """Refuse an order that names another student than the one on a node. Raises CommandRefused."""
+    await room.host.settle()  # as the order will, so that nobody joins in between
+    if meant_id not in ("", room.roster.get(node).id):
+        raise CommandRefused("command/target", "This person has already left the class, so nothing was done.")
 
 
 class PersonModel(BaseModel):

@@ -22,7 +22,7 @@ from app.server.classroom.naming import MAX_WAITING, fit_names
 from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
-from app.server.routes.classroom import Own, Room, Short, draw_code, get_url
+from app.server.routes.classroom import Own, Room, Short, TargetId, check_student, draw_code, get_url
 from app.web.payments import is_payout
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import decode_transaction
@@ -175,8 +175,9 @@ async def change_code(room: Room) -> ControlsModel:
 
 
 @controls.post("/participants/{node}/ban", dependencies=is_teacher)
-async def ban(room: Room, node: Annotated[int, Path(ge=0)]) -> ControlsModel:
+async def ban(room: Room, node: Annotated[int, Path(ge=0)], student_id: TargetId = "") -> ControlsModel:
     """Remove a participant, and keep their device and name from joining again."""
+    await check_student(room, node, student_id)
     await room.unseat(node, Removal.BANNED)
     return _describe(room)
 

@@ -113,6 +113,7 @@ class SentModel(BaseModel):
 
     recipient: str = Field(examples=["Ben Okafor"], description="The recipient's name, or else the shortened address.")
     address: AddressText
+    is_repeat: bool = Field(default=False, description="Whether it had been sent `since` then, and so was not again.")
 
 
 class PaymentProblem(Problem):
@@ -299,14 +300,15 @@ async def pay(
             if not (units := read_amount(amount, ledger)):
                 raise InvalidInput("amount", amount, "more than 0")
             action = Transfer(recipient, units, memo)
-        await _send(room, node, action, since)
-    return SentModel.model_validate({"recipient": recipients.describe(recipient), "address": recipient})
+        is_repeat = _is_done(room, node, since, action)
+        if not is_repeat:
+            await _send(room, node, action)
+    sent = {"recipient": recipients.describe(recipient), "address": recipient, "is_repeat": is_repeat}
+    return SentModel.model_validate(sent)
 
 
-async def _send(room: Classroom, node: int, action: Action, since: int | None, gas: int | None = None) -> None:
+async def _send(room: Classroom, node: int, action: Action, gas: int | None = None) -> None:
     """Sign and submit an action of a node's owner. Raises Refusal if they can't afford it."""
-    if _is_done(room, node, since, action):
-        return
     room.controls.check_message(action)
     world = room.host.world
     signer = room.members.accounts.get_owner_signer(node)
@@ -352,7 +354,8 @@ async def _send_call(room: Classroom, node: int, text: str, since: int | None) -
     world = room.host.world
     with _note_refusal(room, node):
         action = build_contract_action(world, room.members.accounts.get_owner_signer(node).address, text)
-        await _send(room, node, action, since, world.setup.ledger.gas_limit // 2)
+        if not _is_done(room, node, since, action):
+            await _send(room, node, action, world.setup.ledger.gas_limit // 2)
 
 
 @participants.post("/me/step", status_code=201, response_model=None)

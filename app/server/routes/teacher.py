@@ -42,6 +42,9 @@ from app.server.routes.classroom import (
     Room,
     SharedModel,
     Short,
+    TargetId,
+    check_student,
+    check_target,
     describe_all,
     describe_person,
     get_url,
@@ -78,6 +81,7 @@ class ParticipantModel(PersonModel):
 class GuideModel(BaseModel):
     """A lesson's notes for the teacher."""
 
+    id: str = Field(description="Changes when a lesson is started, but not when the class goes back in it.")
     right: int | None = Field(description="Index of the right answer while the lesson's question is open.")
     misconception: str
     hints: list[str] = Field(default=[], description="Those of the current step.")
@@ -135,6 +139,7 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
         actions = room.lessons.list_actions()
         is_unrevealed = room.question is not None and room.question.right is None
         guide = GuideModel(
+            id=_identify_lesson(room),
             right=find_expected(room, room.question),
             misconception=question.misconception if question else "",
             notes=notes,
@@ -167,6 +172,14 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
     }
     about["warnings"] = [text for text in (room.host.problem, room.host.hold, room.explain_full()) if text]
     return ClassModel(**about, participants=participants)
+
+
+def _identify_lesson(room: Classroom) -> str:
+    return room.host.session.tag.family
+
+
+def _identify_question(room: Classroom) -> str | None:
+    return None if room.question is None else room.question.id
 
 
 def _describe_earlier(room: Classroom, student: Student) -> EarlierModel:
@@ -208,14 +221,18 @@ async def list_choices() -> dict[str, list[tuple[str, str, str]]]:
 
 
 @teacher.patch("/participants/{node}", dependencies=is_teacher)
-async def rename(room: Room, node: Annotated[int, Path(ge=0)], name: Annotated[Short, Body(embed=True)]) -> None:
+async def rename(
+    room: Room, node: Annotated[int, Path(ge=0)], name: Annotated[Short, Body(embed=True)], student_id: TargetId = ""
+) -> None:
     """Rename a participant, who keeps points, coins, payments and page."""
+    await check_student(room, node, student_id)
     await room.members.rename(node, name)
 
 
 @teacher.delete("/participants/{node}", dependencies=is_teacher)
-async def remove(room: Room, node: Annotated[int, Path(ge=0)]) -> None:
+async def remove(room: Room, node: Annotated[int, Path(ge=0)], student_id: TargetId = "") -> None:
     """Remove a participant. The node keeps running, and their answers stay in the report."""
+    await check_student(room, node, student_id)
     await room.unseat(node, Removal.MAY_RETURN)
 
 
@@ -304,8 +321,9 @@ async def review_lesson(room: Room) -> None:
 
 
 @teacher.delete("/lesson", dependencies=is_teacher)
-async def end_lesson(room: Room) -> None:
+async def end_lesson(room: Room, lesson_id: TargetId = "") -> None:
     """End the lesson and return to the class's own network, coins and payments."""
+    check_target(lesson_id, _identify_lesson(room), "lesson")
     await steps.end_lesson(room)
 
 
@@ -328,8 +346,9 @@ async def ask(
 
 
 @teacher.delete("/question", dependencies=is_teacher)
-async def withdraw_question(room: Room) -> None:
+async def withdraw_question(room: Room, round_id: TargetId = "") -> None:
     """Close the question. It is kept with its votes."""
+    check_target(round_id, _identify_question(room), "question")
     room.questions.close()
     await room.host.store()
 
@@ -342,8 +361,11 @@ async def ask_again(room: Room, number: Annotated[int, Path(ge=1)]) -> None:
 
 
 @teacher.post("/question/answer", dependencies=is_teacher)
-async def reveal(room: Room, right: Annotated[int, Body(embed=True, strict=True, ge=-1, lt=4)]) -> None:
+async def reveal(
+    room: Room, right: Annotated[int, Body(embed=True, strict=True, ge=-1, lt=4)], round_id: TargetId = ""
+) -> None:
     """Reveal the right answer and the votes; with -1, only the votes."""
+    check_target(round_id, _identify_question(room), "question")
     if room.question is None or right >= len(room.question.choices):
         raise HTTPException(409, "There is no question with this answer.")
     room.questions.reveal(room.question.id, right)
