@@ -1,5 +1,5 @@
 // A class on the static site, with a projector alone: the pages of ../class, answered by Python in the teacher's window.
-import { server } from "../class/api.js";
+import { server } from "../class/delivery.js";
 import { getRole, store } from "../class/state.js";
 import { byId, h, render } from "../components/dom.js";
 import { askHost, findHost } from "./channel.js";

@@ -1,6 +1,6 @@
 // What differs on the static site, where no phone can join and the browser keeps the class.
 import { h } from "../components/dom.js";
-import { server } from "./api.js";
+import { server } from "./delivery.js";
 import { Action } from "./sections.js";
 import { confirmFirst } from "./state.js";
 

@@ -1,51 +1,108 @@
 // Requests to the class's server, and their effects on the state.
 import { byId } from "../components/dom.js";
 import { revealMessage } from "../components/form.js";
-import { Run } from "../components/life-cycle.js";
+import { setCountdown } from "./countdown.js";
+import { attempt, createKey, createPress, deliver, PATIENCE_MS } from "./delivery.js";
 import { getRole, IS_ALONE, store } from "./state.js";
+
+/** @import {Press, Reply} from "./delivery.js" */
 
 export const AGAIN = "press the button again. It will count only once";
 export const TOP = "top";
 const CHECK = "check whether this has worked before you try again";
 const PATHS = { participant: "/class/me", teacher: "/class", reader: "/class/screen" };
 const READ_TIMEOUT_MS = 10_000; // a lost network may never report an error
-const WRITE_TIMEOUT_MS = 30_000;
 const MOMENT_MS = 5000;
 
-/** What answers the requests. On the static site, it is Python in a tab, whose files `erase` deletes. */
-export const server = { fetch: (url, options) => fetch(url, options), erase: async () => {} };
-export const send = (path, options) => server.fetch(`api/v1${path}`, options);
+/** Loads are numbered. One is drawn unless the page knows something newer, however many have begun since. */
+const loads = { begun: 0, outdated: 0 };
+/** @type {number | null} The number of commands in the run, unless a press has just changed it. */
+let commands = null;
+/** @type {Press | null} */
+let latestPress = null;
 
-export async function request(method, path, body = /** @type {any} */ (undefined), advice = CHECK) {
+function outdateLoads() {
+  loads.outdated = loads.begun;
+}
+
+store.subscribe((state, before) => state.token !== before.token && outdateLoads());
+
+/** Return the options of `fetch`. `ending` lets the caller give up early. */
+function buildOptions(method, body, ending = /** @type {AbortSignal | undefined} */ (undefined)) {
   const { token, geography } = store.state;
   const headers = { Authorization: `Bearer ${token}` };
   if (body) headers["Content-Type"] = "application/json";
   // An order for the network on the page must not reach that of a new lesson.
   if (geography && method === "POST" && getRole() === "participant")
     headers["Chainroom-Run"] = encodeURIComponent(geography.run);
-  const signal = AbortSignal.timeout?.(method === "GET" ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS);
-  let response;
-  let content;
-  try {
-    response = await send(path, { method, headers, signal, body: body && JSON.stringify(body) });
-    content = response.status === 204 ? null : await response.json();
-  } catch {
-    throw Object.assign(new Error(`The class isn't responding. When it is back, ${advice}.`), { isLost: true });
-  }
-  if (!response.ok) throw Object.assign(new Error(content.detail), content);
-  return content;
+  const end = new AbortController();
+  const timeout = AbortSignal.timeout?.(method === "GET" ? READ_TIMEOUT_MS : PATIENCE_MS);
+  for (const signal of [timeout, ending]) signal?.addEventListener("abort", () => end.abort());
+  return { method, headers, signal: end.signal, body: body && JSON.stringify(body) };
 }
 
-/** The request for the page's state. It is closed when the page learns something newer. */
-export const loading = new Run();
-/** @type {number | null} The number of commands in the run, unless an order has just changed it. */
-let commands = null;
+/** Return the error for a request without a response. */
+export function buildLoss(/** @type {string} */ advice) {
+  const loss = { isLost: true, isUnsure: true, textWhenBack: `No response came for this, so ${advice}.` };
+  return Object.assign(new Error(`The class isn't responding. When it is back, ${advice}.`), loss);
+}
 
-store.subscribe((state, before) => state.token !== before.token && loading.close());
+/** Return the content of a reply, or throw its problem. That `isUnsure` if the request may have had its effect. */
+async function readReply(/** @type {Promise<Reply>} */ reply, advice) {
+  const { status, content } = await reply.catch(() => {
+    throw buildLoss(advice);
+  });
+  if (status < 400) return content;
+  const isUnknown = content.rule === "press/unknown";
+  const text = isUnknown ? `The server can't tell whether it has done this, so ${advice}.` : content.detail;
+  throw Object.assign(new Error(text), content, { isUnsure: isUnknown });
+}
+
+/** Send what is never repeated: a preview, mining taps, or a step of joining. */
+export function post(path, body = /** @type {any} */ (undefined), advice = CHECK) {
+  return readReply(attempt(path, buildOptions("POST", body)), advice);
+}
+
+/**
+ * Read something, or send a press, which counts once and in order.
+ * @param {string} method
+ * @param {string} path
+ * @param {any} [body]
+ * @param {{advice?: string, isSettled?: (seen: any) => boolean, press?: Press, signal?: AbortSignal}} [options]
+ * If the outcome is unknown, the page gives the `advice` until the server's state `isSettled`.
+ */
+export async function request(method, path, body, { advice = CHECK, isSettled, press, signal } = {}) {
+  const options = buildOptions(method, body, signal);
+  if (method === "GET") return readReply(attempt(path, options, createKey()), advice); // to see if keys get through
+  const own = press ?? createPress();
+  latestPress = own;
+  try {
+    const content = await readReply(deliver(path, options, own), advice);
+    outdateLoads();
+    commands = null;
+    return content;
+  } catch (error) {
+    error.isReplaced = error.rule === "press/replaced" && own !== latestPress; // another device's press is news
+    if (error.isUnsure) error.isSettled = isSettled;
+    throw error;
+  }
+}
+
+/** Return how many commands the run has, including those of all presses that have been confirmed. */
+export async function getCommandCount() {
+  while (commands === null) await load();
+  return commands;
+}
+
+function beginLoad() {
+  loads.begun += 1;
+  return loads.begun;
+}
 
 /** Fetch and show all that this role sees. */
-async function load(ticket = loading.open()) {
+async function load(number = beginLoad()) {
   const role = getRole();
+  const askedMs = performance.now();
   const seen = await request("GET", PATHS[role]);
   let { geography, choices, ownCode } = store.state;
   if (role === "participant" && seen.name !== store.state.seen?.name) ownCode = await request("GET", "/class/me/code");
@@ -54,7 +111,7 @@ async function load(ticket = loading.open()) {
   if (isNewRun && (role !== "teacher" || projected)) {
     const [land, positions] = await request("GET", "/class/map");
     const { run } = await request("GET", PATHS[role]);
-    if (run !== seen.run) return load(ticket); // the map may be that of the next run, with fewer nodes
+    if (run !== seen.run) return load(number); // the map may be that of the next run, with fewer nodes
     geography = { run: seen.run, land, positions };
   }
   if (role === "teacher") {
@@ -63,15 +120,26 @@ async function load(ticket = loading.open()) {
     if (byId("messages")?.open) seen.messages = await request("GET", "/class/messages");
   }
   const shown = (role === "reader" || projected) && seen.shown !== null ? await request("GET", "/class/shown") : null;
-  loading.receive(ticket, () => showLoaded({ seen, geography, choices, ownCode, projected, shown }, isNewRun));
+  if (number <= loads.outdated) return;
+  loads.outdated = number;
+  setCountdown(seen.question?.left_s, askedMs);
+  showLoaded({ seen, geography, choices, ownCode, projected, shown });
 }
 
-const identifyScene = ({ stage, question }) => [stage?.scene, stage?.title, question?.id].join();
+const identifyScene = ({ stage, question, bait }) => [stage?.scene, stage?.title, question?.id, bait?.id].join();
 
-function showLoaded(loaded, isNewRun) {
+/** Return a message as it reads once the class has responded. */
+function reviseMessage(message, seen) {
+  if (message?.isSettled?.(seen)) return null;
+  return message?.textWhenBack ? { ...message, text: message.textWhenBack, textWhenBack: "" } : message;
+}
+
+function showLoaded(loaded) {
   const { seen } = loaded;
   commands = seen.commands;
   const { message, seen: before } = store.state;
+  const isNewRun = before?.run !== seen.run;
+  if (before && isNewRun) outdateLoads(); // a later request may have been answered earlier, by another class
   const isNewScene = Boolean(before) && identifyScene(before) !== identifyScene(seen);
   const isOver = { node: seen.is_online, coins: seen.coins !== "0 CR" }[message?.field ?? ""];
   const isOutdated = getRole() === "participant" && (isNewRun || isOver || (isNewScene && !message?.isGood));
@@ -79,40 +147,53 @@ function showLoaded(loaded, isNewRun) {
     ...loaded,
     connection: "",
     isOut: false,
-    message: isOutdated ? null : message,
+    message: isOutdated ? null : reviseMessage(message, seen),
   });
 }
 
 function explainLoss(error) {
   if ([401, 403].includes(error.status)) {
-    return "This link is no longer valid. Open the one that the server printed when it started.";
+    return "This link is no longer valid. Open the one that the server printed last.";
   }
   if (!error.isLost) return error.message;
   if (IS_ALONE) return "The class runs in the teacher's page, which isn't responding. If it is closed, open it again.";
   const command = store.state.seen?.command;
-  const advice = command ? ` If the program has stopped, start it again with “${command}”. Nothing is lost.` : "";
-  return `The connection to the class is lost. This page reconnects by itself.${advice}`;
+  const notice = "The connection to the class is lost. This page reconnects by itself.";
+  if (!command) return notice;
+  const restart = `If the program has stopped, start it again with “${command}”.`;
+  return `${notice} ${restart} Also restart it if your laptop has changed networks. Nothing is lost.`;
 }
 
 function showLoss(error) {
   const isRefused = [401, 403].includes(error.status);
-  if (isRefused) store.update({ seen: null, slips: null, ownCode: "" }); // the class may have been deleted
-  const isOut = isRefused && getRole() === "participant";
-  store.update(isOut ? { isOut, connection: "" } : { connection: explainLoss(error) });
+  if (isRefused) {
+    outdateLoads();
+    store.update({ seen: null, slips: null, ownCode: "" }); // the class may have been deleted
+  }
+  const canJoin = isRefused && getRole() === "participant";
+  store.update({ isOut: isRefused || store.state.isOut, connection: canJoin ? "" : explainLoss(error) });
 }
 
-async function loadEntrance() {
+/** Whether the page is that of someone who can join. */
+export const isAtEntrance = () => !(getRole() in PATHS) || (store.state.isOut && getRole() === "participant");
+
+async function loadEntrance(/** @type {number} */ number) {
   const { device } = localStorage;
   const entrance = await request("GET", "/join");
-  const returning = device ? await request("POST", "/join/returning", { device }) : [];
-  store.update({ entrance, returning, connection: "" });
+  const returning = device ? await post("/join/returning", { device }) : [];
+  if (number <= loads.outdated) return;
+  loads.outdated = number;
+  store.update({ entrance, returning, connection: "", message: reviseMessage(store.state.message, {}) });
+}
+
+async function showOrExplain(/** @type {(number: number) => Promise<void>} */ show) {
+  const number = beginLoad();
+  await show(number).catch((error) => number > loads.outdated && showLoss(error));
 }
 
 export async function refresh() {
-  const ticket = loading.open();
-  const onLoss = (error) => loading.receive(ticket, () => showLoss(error));
-  if (getRole() in PATHS) await load(ticket).catch(onLoss);
-  if (store.state.isOut || !(getRole() in PATHS)) await loadEntrance().catch(onLoss);
+  if (getRole() in PATHS) await showOrExplain(load);
+  if (isAtEntrance()) await showOrExplain(loadEntrance);
 }
 
 /** @param {import("../components/models.js").Message} message */
@@ -121,42 +202,32 @@ export function showMessage(message) {
   revealMessage(message);
 }
 
+/** Show why the work of a form or button has failed, unless a later press on this page has replaced it. */
+export async function showProblem(error, near) {
+  if (error.isReplaced) return;
+  // A new scene or network removes earlier messages. If it is why the work was refused, it must come first.
+  if (error.status && getRole() === "participant") await refresh();
+  const { candidates, textWhenBack, isSettled } = error;
+  const message = { text: error.message, near, field: error.field || "", candidates, textWhenBack, isSettled };
+  if (!byId(near)?.elements && !["node", "coins"].includes(message.field)) message.field = "";
+  showMessage(message);
+  if (error.field === "moment") setTimeout(() => withdraw(message), MOMENT_MS); // then it is no longer true
+}
+
 /** Do the work of the form or button with this id. A problem is shown next to it until the next action or scene. */
 export async function act(near, work) {
   store.update({ busy: [...store.state.busy, near], message: null });
+  let isReplaced = false;
   try {
     await work();
   } catch (error) {
-    // A new scene or network removes earlier messages. If it is why the work was refused, it must come first.
-    if (error.status && getRole() === "participant") await refresh();
-    const message = { text: error.message, near, field: error.field || "", candidates: error.candidates };
-    if (!byId(near)?.elements && !["node", "coins"].includes(message.field)) message.field = "";
-    showMessage(message);
-    if (error.field === "moment") setTimeout(() => withdraw(message), MOMENT_MS); // then it is no longer true
+    isReplaced = error.isReplaced;
+    await showProblem(error, near);
   }
   store.update({ busy: store.state.busy.filter((id) => id !== near) });
-  await refresh();
+  if (!isReplaced) await refresh(); // the later press does that, and connections may be scarce
 }
 
 function withdraw(message) {
   if (store.state.message === message) store.update({ message: null });
-}
-
-/** By path, the number of commands before an order whose response was lost. */
-const unsure = new Map();
-
-/** Send a student's order. If its response is lost, the next press repeats it, and the class follows it only once. */
-export async function order(path, body = {}) {
-  while (commands === null) await load();
-  const since = unsure.get(path);
-  const before = since ?? commands;
-  unsure.delete(path);
-  try {
-    const answer = await request("POST", `/class/me/${path}`, { ...body, since }, AGAIN);
-    commands = null;
-    return answer;
-  } catch (error) {
-    if (error.isLost) unsure.set(path, before);
-    throw error;
-  }
 }

@@ -21,11 +21,12 @@ function describeCounts(seen) {
   return answered ? `${signed} signed, and ${answered - signed} rejected it.` : "";
 }
 
-function Answers({ has_signed: hasSigned, is_counted: isCounted, moral }) {
+function Answers({ id, has_signed: hasSigned, is_counted: isCounted, moral }) {
   if (hasSigned !== null) return h("h2", { role: "status" }, hasSigned ? "You signed." : "You rejected it.");
   if (isCounted) return h("h2", { role: "status" }, "Your answer was counted.");
   if (moral) return null;
-  const answer = (signs) => () => request("POST", "/class/me/bait", { signs }, AGAIN);
+  const isSettled = ({ bait }) => bait?.id === id && bait.is_counted;
+  const answer = (signs) => () => request("POST", "/class/me/bait", { signs, id }, { advice: AGAIN, isSettled });
   return h(
     "div",
     { class: "row" },
@@ -35,7 +36,13 @@ function Answers({ has_signed: hasSigned, is_counted: isCounted, moral }) {
 }
 
 export function OwnBait({ bait }) {
-  return h("div", { id: "bait" }, Figures({ figures: [bait.figure] }), Answers(bait), h("p", null, bait.moral));
+  return h(
+    "div",
+    { id: "bait", key: bait.id },
+    Figures({ figures: [bait.figure] }),
+    Answers(bait),
+    h("p", null, bait.moral),
+  );
 }
 
 /** @param {State} state */
@@ -62,7 +69,12 @@ export function BaitHands(state) {
       "li",
       null,
       h("span", { class: "text" }, label),
-      HandCount({ label, hands: bait.hands[index], path: "/class/bait/hands", body: { signs: index === 0 } }),
+      HandCount({
+        label,
+        hands: bait.hands[index],
+        path: "/class/bait/hands",
+        body: { signs: index === 0, id: bait.id },
+      }),
     );
   return h(
     "details",
@@ -86,8 +98,8 @@ export function BaitControls(state) {
     button: "Send the bait",
     onSubmit: (values) => act("bait-send", () => request("PUT", "/class/bait", values)),
   });
-  const close = Action("bait-close", "End the drill", () => request("DELETE", "/class/bait"));
   const { bait, plan } = state.seen;
+  const close = Action("bait-close", "End the drill", () => request("DELETE", "/class/bait", { id: bait.id }));
   const warning = bait?.moral && h("p", { class: "note" }, "“End the drill” also removes its totals from the report.");
   const content = bait ? [!plan && BaitCounts(state), warning, close] : form;
   return h("section", { id: "bait" }, h("h2", null, "Scam drill"), content);

@@ -3,7 +3,7 @@ import { h } from "../components/dom.js";
 import { anticipate, enqueue } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
 import { Setback } from "../components/lesson.js";
-import { loading, refresh, request, showMessage, TOP } from "./api.js";
+import { refresh, request, showProblem, TOP } from "./api.js";
 import { listOverlaid, VoteResult, VoteStrip } from "./scenes/vote.js";
 import { getRole, store } from "./state.js";
 
@@ -29,15 +29,16 @@ async function sendGestures({ path, gapMs }, { number }) {
     while (store.state.gestures.length > 0) {
       const [{ id, value, commits }] = store.state.gestures;
       const gap = new Promise((resolve) => setTimeout(resolve, gapMs));
+      const step = store.state.seen?.board?.number;
       const board = await request("POST", path, { number, control: id, value });
-      loading.close();
-      store.update({ seen: { ...store.state.seen, board } });
+      const { seen } = store.state;
+      if (seen && seen.board?.number === step) store.update({ seen: { ...seen, board } }); // else the class has gone on
       if (!commits) await gap;
       store.update({ gestures: store.state.gestures.slice(1) });
     }
   } catch (error) {
     store.update({ gestures: [] });
-    if (error.field !== "moment") showMessage({ text: error.message, near: TOP }); // else the page is about to say it
+    if (error.field !== "moment") showProblem(error, TOP); // else the page is about to say it
   }
   refresh();
 }

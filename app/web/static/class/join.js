@@ -1,7 +1,7 @@
 // The form to join a class.
 import { byId, h } from "../components/dom.js";
 import { Form } from "../components/form.js";
-import { AGAIN, act, request } from "./api.js";
+import { AGAIN, act, post, request } from "./api.js";
 import { confirmFirst, keepToken, store } from "./state.js";
 
 /** @import {State} from "./state.js" */
@@ -21,7 +21,7 @@ function getDevice() {
 async function requestToken(values) {
   for (;;) {
     try {
-      return await request("POST", "/join", { ...values, device: getDevice() }, AGAIN);
+      return await post("/join", { ...values, device: getDevice() }, AGAIN);
     } catch (error) {
       if (error.rule !== "command/approval" && !(error.isLost && store.state.isWaiting)) throw error;
     }
@@ -31,7 +31,7 @@ async function requestToken(values) {
 }
 
 async function loadNames(code) {
-  store.update({ freeNames: await request("POST", "/join/names", { code }) });
+  store.update({ freeNames: await post("/join/names", { code }) });
 }
 
 async function join(values) {
@@ -70,7 +70,7 @@ export async function leave(name) {
 
 async function openProgram() {
   const { code, name = { value: "" } } = byId("join").elements;
-  await request("POST", "/join/check", { code: code.value, name: name.value, device: getDevice() });
+  await post("/join/check", { code: code.value, name: name.value, device: getDevice() });
   location.href = `try/#${new URLSearchParams({ join: code.value, name: name.value })}`;
 }
 

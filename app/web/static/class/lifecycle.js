@@ -1,12 +1,15 @@
 // The class as a whole: its name, and ending it, deleting it, or beginning another one.
 import { h } from "../components/dom.js";
-import { loading, request } from "./api.js";
+import { request } from "./api.js";
 import { changeControls } from "./controls.js";
+import { createPress } from "./delivery.js";
 import { ReportButtons } from "./report.js";
 import { Action } from "./sections.js";
-import { confirmFirst, getRole, restartWith } from "./state.js";
+import { confirmFirst, getRole, restartWith, store } from "./state.js";
 
 const UNNAMED = "Unnamed class";
+/** The presses that may have replaced the class. Only their repeats get its new token, so they outlast a reload. */
+const REPLACING = "chainroom replacing";
 const describe = ({ name }) => (name ? `“${name}”` : "this class");
 
 async function rename({ name }) {
@@ -19,11 +22,25 @@ async function end(controls) {
   if (await confirmFirst(text, "End the class")) await changeControls({ is_ended: true });
 }
 
+const listReplacing = () => JSON.parse(sessionStorage.getItem(REPLACING) ?? "[]");
+
 /** The new class has its own token. */
-async function replaceClass(method, body, news) {
-  const token = await request(method, "/class", body);
-  loading.close();
+async function enterNewClass({ method, body, news, press }) {
+  const token = await request(method, "/class", body, { press });
+  sessionStorage.removeItem(REPLACING);
   restartWith(token, news);
+}
+
+async function replaceClass(method, body, news) {
+  const replacing = { method, body, news, press: createPress() };
+  sessionStorage.setItem(REPLACING, JSON.stringify([...listReplacing(), replacing]));
+  await enterNewClass(replacing);
+}
+
+/** If the link has ended, repeat those presses. That can't change anything, as their token opens nothing any more. */
+export async function recoverLink() {
+  if (!store.state.isOut) return;
+  for (const replacing of listReplacing()) await enterNewClass(replacing).catch(() => {}); // the page says what to do
 }
 
 async function begin(controls) {

@@ -4,10 +4,11 @@ import { placeCounts } from "../components/figures/counts.js";
 import { fitFigures } from "../components/figures/fit.js";
 import { Notice } from "../components/form.js";
 import { startScreen } from "../components/life-cycle.js";
-import { refresh, TOP } from "./api.js";
+import { isAtEntrance, refresh, TOP } from "./api.js";
 import { followClicker } from "./clicker.js";
+import { followCountdown } from "./countdown.js";
 import { JoinPage, watchEntrance } from "./join.js";
-import { EndedPage } from "./lifecycle.js";
+import { EndedPage, recoverLink } from "./lifecycle.js";
 import { OneScreenPage } from "./one-screen.js";
 import { followThumb } from "./phone/thumb.js";
 import { drawSteadily } from "./places.js";
@@ -28,12 +29,17 @@ const FIGURE_POLL_MS = 400;
 
 /** @param {State} state */
 function Page(state) {
-  const page = PAGES[getRole()];
-  if (!page || state.isOut) return JoinPage(state);
-  if (state.seen?.is_ended) return EndedPage(state);
+  if (isAtEntrance()) return JoinPage(state) ?? Loading(state);
+  if (!state.seen) return Loading(state);
+  if (state.seen.is_ended) return EndedPage(state);
   if (state.projected) return OneScreenPage(state);
   if (state.slips) return SlipsPage(state);
-  return state.seen && page(state);
+  return PAGES[getRole()](state);
+}
+
+/** @param {State} state */
+function Loading({ connection }) {
+  return !connection && h("p", { id: "loading", role: "status" }, "Loading the class…");
 }
 
 /** @param {NonNullable<State["dialog"]>} dialog */
@@ -74,10 +80,10 @@ function arrange() {
 function draw(state, before) {
   const { message } = state;
   const page = [
-    h("p", { id: "connection", role: "status" }, state.connection),
-    state.connection && OwnCode(state, "Has the class moved to a new address?"),
     Notice(state, TOP, message?.field),
     Page(state),
+    state.connection && OwnCode(state, "Has the class moved to a new address?"), // at the end, so that nothing moves
+    h("p", { id: "connection", role: "status" }, state.connection),
     state.dialog && Confirmation(state.dialog),
   ];
   drawSteadily(() => render(byId("page"), page));
@@ -107,6 +113,7 @@ function choosePollMs() {
 async function follow() {
   try {
     await refresh();
+    await recoverLink();
   } finally {
     setTimeout(follow, choosePollMs()); // one state that can't be drawn must not freeze the page
   }
@@ -118,5 +125,6 @@ addEventListener("resize", arrange);
 startScreen(store, draw);
 store.subscribe(watchEntrance);
 followClicker();
+followCountdown();
 followThumb();
 follow();

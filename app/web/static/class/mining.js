@@ -2,7 +2,7 @@
 // batches, and only the server says who has won.
 import { byId, classes, h, plural } from "../components/dom.js";
 import { Notice } from "../components/form.js";
-import { act, refresh, request, showMessage } from "./api.js";
+import { act, post, refresh, request, showMessage } from "./api.js";
 import { Action } from "./sections.js";
 import { store } from "./state.js";
 
@@ -77,10 +77,11 @@ async function send() {
   const isHopeful = taps.hashes.some(wins);
   Object.assign(taps, { unsent: 0, isSending: true });
   try {
-    await receive(await request("POST", "/class/me/taps", { count }, "tap again"), isHopeful);
+    await receive(await post("/class/me/taps", { count }, "tap again"), isHopeful);
   } catch (error) {
     show({ hashes: [], prefix: "" });
-    const message = { text: error.message, near: "mine", field: error.field === "node" ? "node" : "" };
+    const field = error.field === "node" ? "node" : "";
+    const message = { text: error.message, near: "mine", field, textWhenBack: error.textWhenBack };
     if (byId("mine")) showMessage(message); // the last taps of a race are sent when the next scene is there
   }
   taps.isSending = false;
@@ -223,7 +224,7 @@ export function Withholding({ can_find_blocks: canFindBlocks, is_withholding: is
  */
 export function TapForClass(state) {
   if (state.seen.scene !== "mining") return null;
-  const onclick = () => act("class-tap", () => request("POST", "/class/taps"));
+  const onclick = () => act("class-tap", () => post("/class/taps"));
   const props = { id: "class-tap", type: "button", "data-repeats": true, onclick };
   return [h("button", props, "Tap for the class"), Notice(state, "class-tap")];
 }

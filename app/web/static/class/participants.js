@@ -19,7 +19,7 @@ function getPath({ id, name }) {
 async function rename(person) {
   const { name } = person;
   const other = await confirmFirst(`New name for ${name}? Points, coins and payments stay.`, "Rename", name);
-  if (other) await request("PATCH", getPath(person), { name: other });
+  if (other) await request("PATCH", getPath(person), { name: other, id: person.id });
 }
 
 async function remove(person) {
@@ -28,7 +28,7 @@ async function remove(person) {
     `Remove ${name}? ${KEPT}`,
     `${name} can join again with the code. The points return on the same device, or when you confirm who it is.`,
   ].join("\n\n");
-  if (await confirmFirst(text, "Remove")) await request("DELETE", getPath(person));
+  if (await confirmFirst(text, "Remove")) await request("DELETE", getPath(person), { id: person.id });
 }
 
 async function ban(person) {
@@ -37,7 +37,7 @@ async function ban(person) {
     `Ban ${name}? This name and browser can't join again. To keep out other browsers, too, lock the class.`,
     KEPT,
   ].join("\n\n");
-  if (await confirmFirst(text, "Ban")) await request("POST", `${getPath(person)}/ban`);
+  if (await confirmFirst(text, "Ban")) await request("POST", `${getPath(person)}/ban`, { id: person.id });
 }
 
 /** Offers a participant the points of an absent student who has the same name. */

@@ -1,7 +1,7 @@
 // What a student's payment or call would do, and the wallet's warnings about it.
 import { h } from "../components/dom.js";
 import { Run } from "../components/life-cycle.js";
-import { AGAIN, request } from "./api.js";
+import { AGAIN, post } from "./api.js";
 import { confirmFirst, store } from "./state.js";
 
 const BAD_INPUT = [400, 409, 422];
@@ -9,7 +9,7 @@ const BAD_INPUT = [400, 409, 422];
 /** Return null for bad input: sending it explains what is wrong. */
 async function fetchPreview({ to = "", amount = "", text = "" }) {
   try {
-    return await request("POST", "/class/me/previews", { to, amount, text }, AGAIN);
+    return await post("/class/me/previews", { to, amount, text }, AGAIN);
   } catch (error) {
     if (error.field !== "run" && BAD_INPUT.includes(error.status)) return null;
     throw error;

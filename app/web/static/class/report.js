@@ -1,7 +1,8 @@
 // The questions that the class has been asked, and the report about them.
 import { h } from "../components/dom.js";
 import { Field, Notice } from "../components/form.js";
-import { act, request, send } from "./api.js";
+import { act, buildLoss, request } from "./api.js";
+import { send } from "./delivery.js";
 import { Action } from "./sections.js";
 import { store } from "./state.js";
 
@@ -13,7 +14,7 @@ const REPEATING =
 export async function download(path, name) {
   const headers = { Authorization: `Bearer ${store.state.token}` };
   const response = await send(path, { headers }).catch(() => {
-    throw new Error("The class isn't responding. When it is back, press the button again.");
+    throw buildLoss("press the button again");
   });
   if (!response.ok) throw new Error((await response.json()).detail);
   const href = URL.createObjectURL(await response.blob());

@@ -4,6 +4,7 @@ import { Button } from "../components/form.js";
 import { Step } from "../components/lesson.js";
 import { Question } from "../components/question.js";
 import { act } from "./api.js";
+import { getSecondsLeft } from "./countdown.js";
 import { store } from "./state.js";
 
 const MAX_FAULTS = 3;
@@ -32,7 +33,7 @@ export function ClassQuestion(seen, props, ...children) {
   const { question } = seen;
   const { voted, left_s: left, reveal } = question;
   let time = "";
-  if (left !== null) time = left ? ` ${plural(left, "second")} left.` : " Time is up.";
+  if (left !== null) time = left ? ` ${plural(getSecondsLeft(question), "second")} left.` : " Time is up.";
   const turnout = describeTurnout(voted, seen.out_of.question, seen);
   const state = h("p", { id: "voted", class: "weak" }, `${turnout}${time} ${reveal}`);
   return Question({ ...question, id: undefined, ...props }, state, children); // a round's id is no element's

@@ -34,7 +34,7 @@ export const store = createStore({
   slips: null,
   /** @type {string[]} How the class list was read. */
   listNotes: [],
-  /** Whether the server has refused a student's token. */
+  /** Whether the server has refused the token. */
   isOut: false,
   /** @type {any} The server's latest answer for this role. */
   seen: null,
@@ -52,6 +52,8 @@ export const store = createStore({
   chosen: { lesson: 0, action: 0, plan: 0 },
   /** @type {import("../components/figures/gestures.js").Gesture[]} Those on their way to the server. */
   gestures: [],
+  /** @type {import("./phone/answering.js").Tap[]} The answers that are on their way, in the order of the taps. */
+  answering: [],
   /** What is wrong with the connection. */
   connection: "",
   /** Whether the browser fails to store a class that runs in it. */

@@ -153,14 +153,15 @@ function explainScoring({ is_poll: isPoll, right }) {
 /** @param {State} state */
 function OpenQuestion(state) {
   const room = state.seen;
-  const isOpen = room.question.right === null;
-  const reveal = (index) => request("POST", "/class/question/answer", { right: index });
+  const { id, right } = room.question;
+  const isOpen = right === null;
+  const reveal = (index) => request("POST", "/class/question/answer", { right: index, id });
   return ClassQuestion(
     room,
     { hint: room.expected, onChoose: (index) => act("answers", () => reveal(index)) },
     h("p", { id: "scoring", class: "weak" }, explainScoring(room.question)),
     Notice(state, "answers"),
-    isOpen && Action("withdraw", "Close it without a result", () => request("DELETE", "/class/question")),
+    isOpen && Action("withdraw", "Close it without a result", () => request("DELETE", "/class/question", { id })),
   );
 }
 
@@ -262,7 +263,9 @@ function LessonControls({ guide, setback }) {
       "div",
       { class: "row" },
       guide?.can_retry && !setback && Action("retry", "Go back in time", retry),
-      Action("end", "End the lesson", () => requestIfSure("End the lesson", "DELETE", "/class/lesson")),
+      Action("end", "End the lesson", () =>
+        requestIfSure("End the lesson", "DELETE", "/class/lesson", { id: guide?.id }),
+      ),
     ),
   ];
 }

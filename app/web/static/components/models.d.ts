@@ -73,6 +73,10 @@ export interface Message {
   isGood?: boolean;
   /** Whom a name may mean. */
   candidates?: string[];
+  /** What it says once a lost connection is back. */
+  textWhenBack?: string;
+  /** Whether the server's state shows that the request has worked after all. */
+  isSettled?: (seen: object) => boolean;
 }
 
 export interface Feedback {

@@ -2,8 +2,9 @@
 import { byId, h } from "../../components/dom.js";
 import { Form } from "../../components/form.js";
 import { StepButton, toFields } from "../../components/lesson.js";
-import { act, order, showMessage } from "../api.js";
+import { act, showMessage } from "../api.js";
 import { Ledger } from "../ledger.js";
+import { order } from "../orders.js";
 import { listNameOptions } from "../places.js";
 import { checkBeforeSigning } from "../preview.js";
 import { Action, Lesson } from "../sections.js";

@@ -2,8 +2,9 @@
 import { byId, h } from "../../components/dom.js";
 import { Form } from "../../components/form.js";
 import { Payments } from "../../components/payment.js";
-import { act, order, showMessage } from "../api.js";
+import { act, showMessage } from "../api.js";
 import { Ledger } from "../ledger.js";
+import { order } from "../orders.js";
 import { listPlaces } from "../places.js";
 import { checkBeforeSigning, clearPreview, Preview, updatePreview } from "../preview.js";
 import { isTroubled } from "../scenes/chain.js";
@@ -31,11 +32,12 @@ export function OwnPaying(state) {
 async function pay(values) {
   keepDraft("pay", values); // a suggested name has not been typed
   if (!(await checkBeforeSigning(values))) return;
-  const { recipient } = await order("payments", values);
+  const { recipient, is_repeat: isRepeat } = await order("payments", values);
   clearPreview();
   keepDraft("pay", {});
   byId("ledger")?.scrollIntoView({ block: "nearest" });
-  showMessage({ text: `Sent: ${values.amount} CR to ${recipient}`, near: "pay", isGood: true });
+  const remark = isRepeat ? ". Your earlier press had worked, so it was not sent again." : "";
+  showMessage({ text: `Sent: ${values.amount} CR to ${recipient}${remark}`, near: "pay", isGood: true });
 }
 
 function chooseRecipient(name) {

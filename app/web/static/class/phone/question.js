@@ -1,9 +1,9 @@
 // A question fills the phone, in the projector's colours.
 import { classes, h } from "../../components/dom.js";
 import { Notice } from "../../components/form.js";
-import { AGAIN, act, request } from "../api.js";
 import { Answer, Countdown } from "../scenes/question.js";
 import { describeTurnout } from "../sections.js";
+import { giveAnswer } from "./answering.js";
 
 /** @import {State} from "../state.js" */
 
@@ -11,13 +11,23 @@ import { describeTurnout } from "../sections.js";
 export function OwnQuestion(state) {
   const { question } = state.seen;
   const isOpen = question.right === null && question.left_s !== 0 && !question.is_counted;
+  const tapped = state.answering.findLast(({ id }) => id === question.id)?.answer;
+  const sending = tapped === question.own ? undefined : tapped;
   const drawAnswer = (answer, index) =>
-    Answer(question, answer, index, "button", {
-      type: "button",
-      disabled: !isOpen,
-      "aria-pressed": index === question.own,
-      onclick: () => vote(question, index),
-    });
+    Answer(
+      question,
+      answer,
+      index,
+      "button",
+      {
+        type: "button",
+        disabled: !isOpen,
+        "aria-pressed": index === question.own,
+        "data-sending": index === sending,
+        onclick: () => giveAnswer(question.id, index),
+      },
+      index === sending && h("small", { class: "sending", role: "status" }, "Sending…"),
+    );
   const remark = [
     question.left_s === 0 && " Time is up.",
     question.is_counted && " Your vote is counted.",
@@ -43,13 +53,4 @@ function Verdict({ own, right, is_counted: isCounted }) {
   const otherwise = own === null ? "You did not answer." : "Not this time.";
   const props = { id: "verdict", class: classes(own === right && "right"), role: "status" };
   return h("p", props, own === right ? "You were right!" : otherwise);
-}
-
-/** @type {Promise<unknown>} Answers arrive in the order of the taps. */
-let latestVote = Promise.resolve();
-
-function vote(question, answer) {
-  const send = () => request("POST", "/class/me/vote", { answer, id: question.id }, AGAIN);
-  latestVote = latestVote.then(send, send);
-  act("answers", () => latestVote);
 }

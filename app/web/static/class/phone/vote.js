@@ -12,12 +12,14 @@ import { touch, Words } from "../board.js";
 export function OwnBoard({ seen: { board, vote }, gestures }) {
   const isOpen = Boolean(vote) && !vote.is_shown;
   const figures = anticipate(board.figures, gestures);
+  const isMoving = gestures.some((gesture) => !gesture.commits); // the label would name the value before
+  const button = board.button && isMoving ? { label: "Vote", is_ready: true } : board.button;
   return h(
     "div",
     { id: "board", key: `board ${board.number}` },
     Words(board),
     Figures({ figures, onTouch: isOpen ? touch : undefined, isBusy: !isOpen }),
-    isOpen && FigureBar({ figures, onTouch: touch, button: board.button, onCommit: () => touch(COMMIT) }),
+    isOpen && FigureBar({ figures, onTouch: touch, button, onCommit: () => touch(COMMIT) }),
     vote && OwnBallot(vote),
   );
 }
@@ -25,7 +27,7 @@ export function OwnBoard({ seen: { board, vote }, gestures }) {
 /** @param {State} state */
 export function BallotForm(state) {
   const { vote, decision_form: form } = state.seen;
-  const send = (values) => request("PUT", "/class/me/ballot", { number: vote.number, values }, AGAIN);
+  const send = (values) => request("PUT", "/class/me/ballot", { number: vote.number, values }, { advice: AGAIN });
   const onSubmit = (values) => act("step", () => send(values));
   const props = { form: { ...form, label: "Vote" }, feedback: state, maxButtons: Infinity, onSubmit };
   return h("div", { id: "decision", key: vote.number }, !vote.is_shown && StepButton(props), OwnBallot(vote));

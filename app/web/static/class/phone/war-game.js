@@ -1,7 +1,8 @@
 // A student's team and strikes in the war game.
 import { h, plural } from "../../components/dom.js";
 import { Form } from "../../components/form.js";
-import { act, order } from "../api.js";
+import { act } from "../api.js";
+import { order } from "../orders.js";
 import { listNameOptions } from "../places.js";
 import { Network } from "./network.js";
 import { Purse } from "./purse.js";

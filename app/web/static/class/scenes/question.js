@@ -2,6 +2,7 @@
 import { classes, h, plural } from "../../components/dom.js";
 import { Figures } from "../../components/figures/index.js";
 import { Paragraphs } from "../../components/story.js";
+import { getSecondsLeft } from "../countdown.js";
 import { describeTurnout } from "../sections.js";
 
 const LETTERS = "ABCD";
@@ -38,7 +39,7 @@ function Story(story) {
 }
 
 /** Phones have the same letters and colours, on buttons. */
-export function Answer({ right, counts, before }, answer, index, tag, props = {}) {
+export function Answer({ right, counts, before }, answer, index, tag, props = {}, ...children) {
   const isWrong = right !== null && right >= 0 && right !== index;
   const style = counts && `--share: ${toShare(counts[index], sum(counts))}`;
   return h(
@@ -48,13 +49,15 @@ export function Answer({ right, counts, before }, answer, index, tag, props = {}
     h("span", { class: "text" }, answer),
     counts && h("span", { class: "votes" }, before && h("small", null, `${before[index]} → `), counts[index]),
     before && h("i", { class: "before", style: `width: ${toShare(before[index], sum(before))}` }),
+    children,
   );
 }
 
-export function Countdown({ left_s: left, limit_s: limit }) {
+export function Countdown(question) {
+  const left = getSecondsLeft(question);
   if (left === null) return null;
   const clock = left < LONG_S ? left : `${Math.floor(left / 60)}:${String(left % 60).padStart(2, "0")}`;
-  const style = `--left: ${toShare(left, limit ?? left)}`;
+  const style = `--left: ${toShare(left, question.limit_s ?? left)}`;
   return h(
     "div",
     { id: "countdown", role: "timer", class: classes(left <= HURRY_S && "hurry", left >= LONG_S && "long"), style },

@@ -1,0 +1,102 @@
+// Gets a press to the server over a poor link. The server counts it once (app/server/presses.py), so it can be repeated.
+
+/**
+ * @typedef {object} Press
+ * @property {string} key its `Idempotency-Key`
+ * @property {boolean} isRepeatable whether the server is known to get that header
+ * @property {number} endsMs when the page gives up, and from when on the server refuses it
+ */
+/** @typedef {{status: number, content: any}} Reply */
+
+const KEY = "Idempotency-Key";
+const TIME = "Chainroom-Time";
+export const PATIENCE_MS = 30_000;
+/** For each attempt that is still under way. A browser has only six connections to a server. */
+const REPEAT_MS = 3000;
+const AFTER_FAILURE_MS = 1000;
+const TOO_MANY = 429;
+
+/** What answers the requests. On the static site, it is Python in a tab, whose files `erase` deletes. */
+export const server = { fetch: (url, options) => fetch(url, options), erase: async () => {} };
+export const send = (path, options) => server.fetch(`api/v1${path}`, options);
+
+/** @type {{startId: string, offsetMs: number, latestMs: number} | null} The server's, if it recognises repeats. */
+let clock = null;
+
+/** Whether the server takes presses in the order in which they were made, and each only once. */
+export const isOrdered = () => clock !== null;
+
+export function createKey() {
+  const words = Array.from(crypto.getRandomValues(new Uint32Array(4)), (word) => word.toString(16).padStart(8, "0"));
+  return `"${words.join("")}"`;
+}
+
+/** @returns {Press} */
+export function createPress() {
+  const endsMs = Date.now() + PATIENCE_MS;
+  if (!clock) return { key: createKey(), isRepeatable: false, endsMs };
+  clock.latestMs = Math.max(clock.latestMs + 1, Date.now() + clock.offsetMs);
+  return { key: `${createKey()};pressed="${clock.startId}-${clock.latestMs}"`, isRepeatable: true, endsMs };
+}
+
+/** Follow the server's clock from behind, so that no press seems younger than it is. */
+function readClock(/** @type {Headers} */ headers, key, sentMs) {
+  const time = headers.get(KEY) === key ? headers.get(TIME) : null;
+  if (!time) return null;
+  const [startId, written] = time.split("-");
+  const offsetMs = Number(written) - Date.now();
+  const isConsistent = clock?.startId === startId && clock.offsetMs <= Number(written) - sentMs + 1;
+  if (!clock || !isConsistent) return { startId, offsetMs, latestMs: 0 }; // it has restarted, or a clock was set
+  return { ...clock, offsetMs: Math.max(clock.offsetMs, offsetMs) };
+}
+
+/**
+ * Send a request once. Rejects if no response of the server comes.
+ * @param {string} path
+ * @param {any} options those of `fetch`
+ * @param {string} [key]
+ * @returns {Promise<Reply>}
+ */
+export async function attempt(path, options, key) {
+  const sentMs = Date.now();
+  const response = await send(path, { ...options, headers: { ...options.headers, ...(key && { [KEY]: key }) } });
+  if (key && response.ok) clock = readClock(response.headers, key, sentMs);
+  const isFromProxy = [502, 504].includes(response.status);
+  if (isFromProxy) throw new Error("The proxy has no response.");
+  return { status: response.status, content: response.status === 204 ? null : await response.json() };
+}
+
+/**
+ * Send a press, and repeat it until one attempt is answered or the signal ends them all. An attempt that seems stuck
+ * goes on meanwhile, since it may only be slow.
+ * @param {string} path
+ * @param {any} options those of `fetch`
+ * @param {Press} press
+ * @returns {Promise<Reply>}
+ */
+export function deliver(path, options, { key, isRepeatable }) {
+  if (!isRepeatable) return attempt(path, options, key);
+  const end = new AbortController();
+  let underWay = 0;
+  let timer = 0;
+  const reply = new Promise((resolve, reject) => {
+    const repeatIn = (waitMs) => {
+      clearTimeout(timer);
+      if (!end.signal.aborted) timer = setTimeout(start, waitMs);
+    };
+    const start = async () => {
+      underWay += 1;
+      repeatIn(REPEAT_MS * underWay);
+      const found = await attempt(path, { ...options, signal: end.signal }, key).catch(() => null);
+      underWay -= 1;
+      if (found && found.status !== TOO_MANY) resolve(found);
+      else repeatIn(AFTER_FAILURE_MS); // the limit on the rate says nothing about the other attempts
+    };
+    options.signal.addEventListener("abort", reject);
+    start();
+  });
+  return reply.finally(() => {
+    clearTimeout(timer);
+    end.abort();
+  });
+}
