@@ -44,10 +44,11 @@ function readClock(/** @type {Headers} */ headers, key, sentMs) {
   const time = headers.get(KEY) === key ? headers.get(TIME) : null;
   if (!time) return null;
   const [startId, written] = time.split("-");
-  const offsetMs = Number(written) - Date.now();
-  const isConsistent = clock?.startId === startId && clock.offsetMs <= Number(written) - sentMs + 1;
-  if (!clock || !isConsistent) return { startId, offsetMs, latestMs: 0 }; // it has restarted, or a clock was set
-  return { ...clock, offsetMs: Math.max(clock.offsetMs, offsetMs) };
+  const timeMs = Number(written);
+  const offsetMs = timeMs - Date.now();
+  const isConsistent = clock?.startId === startId && clock.offsetMs <= timeMs - sentMs + 1;
+  if (!clock || !isConsistent) return { startId, offsetMs, latestMs: timeMs }; // it has restarted, or a clock was set
+  return { startId, offsetMs: Math.max(clock.offsetMs, offsetMs), latestMs: Math.max(clock.latestMs, timeMs) };
 }
 
 /**

@@ -1,0 +1,219 @@
+"""The pages of a class behind a proxy that resets connections, loses responses and holds requests."""
+
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
+
+import httpx2
+from playwright.async_api import Page, expect
+
+from tests.app.server.stage_pages import HURRY, connect
+from tests.browser.player import stop_clock
+from tests.conftest import Served, page_fixture
+from tests.helpers.class_pages import join
+from tests.helpers.poor_link import PoorLink, open_link
+
+PAY = "POST /api/v1/class/me/payments"
+VOTE = "POST /api/v1/class/me/vote"
+QUESTION = {"ask": "Who checks?", "answers": ["Banks", "Nodes", "Nobody"], "is_poll": False}
+LOOK = "import('./web/class/api.js').then(({ refresh }) => refresh())"
+IMPATIENT = "AbortSignal.timeout = ((limit) => () => limit(2000))(AbortSignal.timeout.bind(AbortSignal))"
+LIST_PLACES = "(controls) => controls.map((control) => JSON.stringify(control.getBoundingClientRect()))"
+
+
+@dataclass
+class School:
+    served: Served
+    link: PoorLink
+    api: httpx2.AsyncClient
+    """The teacher's, without the proxy."""
+
+    async def enter(self, phone: Page) -> None:
+        await phone.add_init_script(HURRY)
+        await join(phone, self.link.url, self.served.code, "Ana")
+
+    async def teach(self, desktop: Page) -> None:
+        await desktop.add_init_script(HURRY)
+        await desktop.goto(self.served.teacher.replace(self.served.url, self.link.url))
+
+    async def read_own(self, phone: Page) -> dict:
+        headers = {"Authorization": f"Bearer {await phone.evaluate('localStorage.chainroom')}"}
+        return (await self.api.get("/class/me", headers=headers)).json()
+
+
+@page_fixture
+async def school(serve) -> AsyncIterator[School]:
+    served = serve("--class", "--seed", "5")
+    async with open_link(served.url) as link, connect(served.url, served.teacher.rpartition("=")[2]) as api:
+        await api.post("/join", json={"code": served.code, "name": "Ben"})
+        await api.post("/class/clock", json={"speed": 20})
+        yield School(served, link, api)
+
+
+async def pay(phone: Page, amount: int) -> None:
+    await phone.get_by_role("combobox", name="To", exact=True).fill("Ben")
+    await phone.get_by_label("Coins", exact=True).fill(str(amount))
+    await expect(phone.locator("#pay [aria-busy]")).to_have_count(0)
+    await phone.get_by_role("button", name="Sign and send").press("Enter")
+
+
+async def expect_sent(phone: Page, amount: int) -> None:
+    await expect(phone.locator("#problem.sent")).to_contain_text(f"Sent: {amount} CR")
+
+
+async def test_a_payment_is_made_once_however_it_travels(school: School, phone, serve) -> None:
+    link = school.link
+    await school.enter(phone)
+    for kind, amount in ("reset", 1), ("mute", 2), ("hold", 3):
+        mishap = link.plan(kind, PAY)
+        await pay(phone, amount)
+        await expect_sent(phone, amount)
+        await mishap.release()
+    await pay(phone, 3)  # on purpose
+    await expect(phone.locator("#payments li", has_text="-3 CR")).to_have_count(2)
+
+    await stop_clock(phone)  # so that the reload comes before a repeat
+    await phone.evaluate(LOOK)
+    held = link.plan("hold", PAY)
+    await pay(phone, 4)
+    await held.is_caught.wait()
+    await phone.reload()
+    await pay(phone, 4)
+    await expect_sent(phone, 4)
+    await held.release()
+
+    muted = link.plan("mute", PAY)
+    await pay(phone, 5)
+    await muted.is_answered.wait()
+    school.served.process.kill()
+    school.served.process.join()
+    serve("--class", "--seed", "5", "--port", school.served.url.rpartition(":")[2])
+    await phone.clock.resume()
+    await expect(phone.get_by_role("alert")).to_contain_text("can't tell whether it has done this")
+    await pay(phone, 5)
+    await expect(phone.locator("#problem.sent")).to_contain_text("not sent again")
+    amounts = [payment["text"].split()[0] for payment in (await school.read_own(phone))["sent"]]
+    assert sorted(amount for amount in amounts if amount[0] == "-") == ["-1", "-2", "-3", "-3", "-4", "-5"]
+
+
+async def test_nothing_is_repeated_behind_a_proxy_that_strips_the_keys(school: School, phone) -> None:
+    school.link.strips_keys = True
+    await school.enter(phone)
+    await expect(phone.locator("#pay")).to_be_visible()
+    await phone.evaluate(IMPATIENT)
+    school.link.plan("mute", PAY)
+    await pay(phone, 7)
+    await expect(phone.get_by_role("alert")).to_contain_text("No response came for this, so press the button again.")
+    assert sum(PAY in line for line in school.link.lines) == 1
+
+
+async def test_an_answer_is_on_its_way_until_the_server_has_it_and_the_last_one_stays(school: School, phone) -> None:
+    link = school.link
+    await school.api.put("/class/question", json=QUESTION | {"seconds": 600})
+    await school.enter(phone)
+    await stop_clock(phone)
+    await phone.evaluate(LOOK)
+    banks, _, nobody = await phone.locator("#answers button").all()
+    held = link.plan("hold", VOTE)
+    await banks.press("Enter")
+    await expect(banks).to_contain_text("Sending")
+    await expect(banks).to_have_attribute("aria-pressed", "false")
+    await held.is_caught.wait()
+    link.plan("hold", "GET /api/v1/class/me")  # the mark needs no refresh
+    await nobody.press("Enter")
+    await expect(nobody).to_have_attribute("aria-pressed", "true")
+    await held.release()
+    assert (await school.read_own(phone))["question"]["own"] == 2
+    await expect(phone.get_by_text("Sending").or_(phone.get_by_role("alert"))).to_have_count(0)
+
+    await phone.route("**/class/me", lambda route: route.abort())
+    places = await phone.locator("#own button").evaluate_all(LIST_PLACES)
+    await phone.clock.run_for(1000)
+    shown = await phone.locator("#countdown").inner_text()
+    await phone.clock.run_for(1000)
+    await expect(phone.locator("#countdown")).not_to_have_text(shown)
+    await phone.clock.fast_forward(601_000)
+    await phone.evaluate(LOOK)
+    await expect(phone.locator("#connection")).to_contain_text("reconnects by itself")
+    await expect(phone.locator("#countdown")).to_have_text("0")
+    await expect(banks).to_be_enabled()  # only the server closes it
+    assert await phone.locator("#own button").evaluate_all(LIST_PLACES) == places
+    await phone.unroute("**/class/me")
+    await phone.evaluate(LOOK)
+    await expect(phone.locator("#connection")).to_be_hidden()
+
+
+async def test_a_slow_refresh_is_drawn_unless_a_press_was_confirmed_meanwhile(school: School, phone) -> None:
+    await school.enter(phone)
+    await stop_clock(phone)
+    await phone.evaluate(LOOK)
+    await school.api.put("/class/question", json=QUESTION)
+    slow, newer = (school.link.plan("hold", "GET /api/v1/class/me") for _ in range(2))
+    await phone.evaluate(f"void {LOOK}")
+    await slow.is_caught.wait()
+    await phone.evaluate(f"void {LOOK}")
+    await slow.release()
+    await expect(phone.locator("#ask")).to_have_text(QUESTION["ask"])
+    await newer.release()
+
+    before = await school.read_own(phone)
+    stale = []
+    await phone.route("**/class/me", lambda route: stale.append(route))
+    await phone.evaluate(f"void (window.looked = {LOOK})")
+    await phone.locator("#answers button").first.press("Enter")
+    await expect(phone.locator("#answers [aria-pressed=true]")).to_have_count(1)
+    await stale[0].fulfill(json=before)
+    await phone.evaluate("window.looked")
+    await expect(phone.locator("#answers [aria-pressed=true]")).to_have_count(1)
+
+
+async def test_vote_names_no_stale_value_and_takes_the_tap(school: School, phone) -> None:
+    await school.api.put("/class/lesson", json={"name": "power"})
+    await school.api.post("/class/next", json={"key": (await school.api.get("/class")).json()["next"]["key"]})
+    await school.enter(phone)
+    await stop_clock(phone)
+    await phone.evaluate(LOOK)
+    held = school.link.plan("hold", "/me/gesture")
+    await phone.locator("#board input[type=range]").press("End")
+    await phone.get_by_role("button", name="Vote", exact=True).press("Enter")
+    await held.release()
+    await phone.clock.resume()
+    await expect(phone.locator(".own-vote")).to_have_text("Your vote: 90 %")
+
+
+async def test_a_late_reveal_spares_the_next_question_and_says_so(school: School, desktop) -> None:
+    await school.api.put("/class/question", json=QUESTION)
+    await school.teach(desktop)
+    await expect(desktop.locator("#ask")).to_be_visible()
+    await stop_clock(desktop)
+    await desktop.evaluate(LOOK)
+    held = school.link.plan("hold", "/question/answer")
+    await desktop.get_by_role("button", name="Nodes").press("Enter")
+    await held.is_caught.wait()
+    await school.api.put("/class/question", json=QUESTION | {"ask": "Who pays?"})
+    await held.release()
+    await expect(desktop.get_by_role("alert")).to_have_text("That question is over, so nothing was done.")
+    assert [asked["right"] for asked in (await school.api.get("/class")).json()["asked"]] == [None, None]
+
+
+async def test_the_teacher_gets_the_new_class_even_after_a_reload(school: School, desktop) -> None:
+    await school.teach(desktop)
+    await expect(desktop.locator("#class")).to_be_visible()
+    await stop_clock(desktop)
+    await desktop.evaluate(LOOK)
+    await desktop.get_by_role("button", name="Begin a new class").press("Enter")
+    await desktop.locator("#sure").get_by_label("Name").fill("7b")
+    muted = school.link.plan("mute", "POST /api/v1/class ")
+    await desktop.locator("#sure").get_by_label("Name").press("Enter")
+    await muted.is_answered.wait()
+    await desktop.reload()
+    await expect(desktop.locator("#class h2")).to_have_text("7b")
+
+
+async def test_the_page_says_that_it_is_loading_after_join(school: School, phone) -> None:
+    held = school.link.plan("hold", "GET /api/v1/class/map")
+    await phone.goto(f"{school.link.url}/#code={school.served.code}")
+    await phone.get_by_label("Your name").fill("Ana")
+    await stop_clock(phone)
+    await phone.get_by_role("button", name="Join").press("Enter")
+    await held.is_caught.wait()
+    await expect(phone.locator("#page")).to_have_text("Loading the class…")
