@@ -171,7 +171,7 @@ async def test_a_class_of_five_pays_is_restarted_and_plays_a_war_game(serve, ope
 
     await ana.route("**/me/payments", lose_answer, times=1)
     await pay(ana, "Benno", "7")
-    await expect(ana.get_by_role("alert")).to_contain_text("It will count only once.")
+    await expect(ana.get_by_text("Sent: 7 CR to Benno")).to_be_visible()  # the page has asked again
     await teacher.get_by_label("Question").fill("Who has the most coins?")
     await teacher.get_by_label("Answers").fill("Ana\nBenno")
     await teacher.get_by_label("Kind").select_option("quiz")
@@ -197,8 +197,6 @@ async def test_a_class_of_five_pays_is_restarted_and_plays_a_war_game(serve, ope
     await press_next(teacher, "Close the question")
     for number, name in enumerate(NAMES):
         await expect(phones[name].locator("#payments")).to_contain_text(f"-{number + 1}.5 CR")
-    await pay(ana, "Benno", "7")
-    await expect(ana.get_by_label("Coins", exact=True)).to_be_empty()
     await pay(ana, "Benno", "8")
     await expect(ana.locator("#payments li", has_text="-8 CR")).to_have_count(1)
     await expect(ana.locator("#payments li", has_text="-7 CR")).to_have_count(1)
@@ -209,10 +207,8 @@ async def test_a_class_of_five_pays_is_restarted_and_plays_a_war_game(serve, ope
     await expect(ana.locator("#game [name=whom] option")).to_have_text(["Benno", "Clara"])
     await ana.locator("#game [name=minutes]").fill("6")
     await ana.route("**/me/strikes", lose_answer, times=1)
-    await ana.get_by_role("button", name="Pay and strike").tap()
-    await expect(ana.get_by_role("alert")).to_contain_text("It will count only once.")
     await ana.get_by_role("button", name="Pay and strike").evaluate(DOUBLE_TAP)
-    await expect(ana.get_by_role("alert")).to_be_hidden()
+    await expect(ana.locator("#game [aria-busy]")).to_have_count(0)
     await expect(ana.locator("#score")).to_contain_text("14 coins")
     await ana.locator("#game [name=what]").select_option(label="cut off: 2 coins per minute")
     await ana.get_by_role("button", name="Pay and strike").click()

@@ -95,6 +95,16 @@ async def test_a_payment_is_made_once_however_it_travels(school: School, phone, 
     assert sorted(amount for amount in amounts if amount[0] == "-") == ["-1", "-2", "-3", "-3", "-4", "-5"]
 
 
+async def test_the_browsers_own_repeat_of_a_mining_tap_counts_once(school: School, phone) -> None:
+    await school.api.post("/class/clock", json={"speed": 1})
+    await school.enter(phone)
+    school.link.plan("reset", "/me/taps")
+    async with phone.expect_response("**/me/taps") as sent:
+        await phone.locator("#mine").press("Enter")
+    mining = (await (await sent.value).json())["mining"]
+    assert mining["tries"] <= mining["hashes_per_tap"]
+
+
 async def test_nothing_is_repeated_behind_a_proxy_that_strips_the_keys(school: School, phone) -> None:
     school.link.strips_keys = True
     await school.enter(phone)

@@ -67,13 +67,12 @@ async def test_the_teacher_corrects_an_earlier_answer_while_another_question_is_
     menu = desktop.locator("#asked").get_by_label("Right answer")
     await expect(menu).to_have_value("1")
 
-    await desktop.route("**/rounds/*/answer", lambda route: route.abort(), times=1)
-    await menu.select_option(label="Banks")
-    await expect(desktop.locator("#asked #problem")).to_be_visible()
+    await desktop.route("**/rounds/*/answer", lambda route: route.abort())
+    async with desktop.expect_event("requestfailed"):
+        await menu.press("ArrowUp")
     await expect(menu).to_have_value("1")  # a correction that didn't arrive must not look saved
 
-    async with desktop.expect_response("**/rounds/*/answer"):
-        await menu.press("ArrowUp")
+    await desktop.unroute("**/rounds/*/answer")  # the page keeps trying
     await expect(menu).to_have_value("0")
     async with connect(served.url, served.teacher.rpartition("=")[2]) as api:
         assert '"Ana","1"' in (await api.get("/class/report.csv")).text

@@ -2,7 +2,7 @@
 import { byId } from "../components/dom.js";
 import { revealMessage } from "../components/form.js";
 import { setCountdown } from "./countdown.js";
-import { attempt, createKey, createPress, deliver, PATIENCE_MS } from "./delivery.js";
+import { attempt, createPress, deliver, PATIENCE_MS } from "./delivery.js";
 import { getRole, IS_ALONE, store } from "./state.js";
 
 /** @import {Press, Reply} from "./delivery.js" */
@@ -55,10 +55,10 @@ async function readReply(/** @type {Promise<Reply>} */ reply, advice) {
   if (status < 400) return content;
   const isUnknown = content.rule === "press/unknown";
   const text = isUnknown ? `The server can't tell whether it has done this, so ${advice}.` : content.detail;
-  throw Object.assign(new Error(text), content, { isUnsure: isUnknown });
+  throw Object.assign(new Error(text), content, { isUnsure: isUnknown || status >= 500 });
 }
 
-/** Send what is never repeated: a preview, mining taps, or a step of joining. */
+/** Send what the page never repeats: a preview, mining taps, or a step of joining. */
 export function post(path, body = /** @type {any} */ (undefined), advice = CHECK) {
   return readReply(attempt(path, buildOptions("POST", body)), advice);
 }
@@ -73,7 +73,7 @@ export function post(path, body = /** @type {any} */ (undefined), advice = CHECK
  */
 export async function request(method, path, body, { advice = CHECK, isSettled, press, signal } = {}) {
   const options = buildOptions(method, body, signal);
-  if (method === "GET") return readReply(attempt(path, options, createKey()), advice); // to see if keys get through
+  if (method === "GET") return readReply(attempt(path, options), advice);
   const own = press ?? createPress();
   latestPress = own;
   try {

@@ -6,7 +6,7 @@
  * @property {boolean} isRepeatable whether the server is known to get that header
  * @property {number} endsMs when the page gives up, and from when on the server refuses it
  */
-/** @typedef {{status: number, content: any}} Reply */
+/** @typedef {{status: number, content: any, hasKey: boolean}} Reply `hasKey` if it repeats the request's key. */
 
 const KEY = "Idempotency-Key";
 const TIME = "Chainroom-Time";
@@ -26,7 +26,7 @@ let clock = null;
 /** Whether the server takes presses in the order in which they were made, and each only once. */
 export const isOrdered = () => clock !== null;
 
-export function createKey() {
+function createKey() {
   const words = Array.from(crypto.getRandomValues(new Uint32Array(4)), (word) => word.toString(16).padStart(8, "0"));
   return `"${words.join("")}"`;
 }
@@ -40,8 +40,7 @@ export function createPress() {
 }
 
 /** Follow the server's clock from behind, so that no press seems younger than it is. */
-function readClock(/** @type {Headers} */ headers, key, sentMs) {
-  const time = headers.get(KEY) === key ? headers.get(TIME) : null;
+function readClock(/** @type {string | null} */ time, /** @type {number} */ sentMs) {
   if (!time) return null;
   const [startId, written] = time.split("-");
   const timeMs = Number(written);
@@ -55,17 +54,21 @@ function readClock(/** @type {Headers} */ headers, key, sentMs) {
  * Send a request once. Rejects if no response of the server comes.
  * @param {string} path
  * @param {any} options those of `fetch`
- * @param {string} [key]
+ * @param {string} [key] without a time, it only makes the browser's own repeats harmless, and shows if keys get through
  * @returns {Promise<Reply>}
  */
-export async function attempt(path, options, key) {
+export async function attempt(path, options, key = createKey()) {
   const sentMs = Date.now();
-  const response = await send(path, { ...options, headers: { ...options.headers, ...(key && { [KEY]: key }) } });
-  if (key && response.ok) clock = readClock(response.headers, key, sentMs);
-  const isFromProxy = [502, 504].includes(response.status);
-  if (isFromProxy) throw new Error("The proxy has no response.");
-  return { status: response.status, content: response.status === 204 ? null : await response.json() };
+  const response = await send(path, { ...options, headers: { ...options.headers, [KEY]: key } });
+  const { status, headers } = response;
+  const hasKey = headers.get(KEY) === key;
+  const takesKeys = response.ok && !path.startsWith("/join"); // which needs no token
+  if (takesKeys) clock = hasKey ? readClock(headers.get(TIME), sentMs) : null;
+  return { status, hasKey, content: status === 204 ? null : await response.json() };
 }
+
+/** The limit on the rate, or the failure of a proxy, says nothing about the other attempts. */
+const isOutcome = (/** @type {Reply} */ { status, hasKey }) => hasKey || (status !== TOO_MANY && status < 500);
 
 /**
  * Send a press, and repeat it until one attempt is answered or the signal ends them all. An attempt that seems stuck
@@ -90,8 +93,8 @@ export function deliver(path, options, { key, isRepeatable }) {
       repeatIn(REPEAT_MS * underWay);
       const found = await attempt(path, { ...options, signal: end.signal }, key).catch(() => null);
       underWay -= 1;
-      if (found && found.status !== TOO_MANY) resolve(found);
-      else repeatIn(AFTER_FAILURE_MS); // the limit on the rate says nothing about the other attempts
+      if (found && isOutcome(found)) resolve(found);
+      else repeatIn(AFTER_FAILURE_MS);
     };
     options.signal.addEventListener("abort", reject);
     start();
