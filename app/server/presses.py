@@ -9,6 +9,7 @@ import secrets
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Final, NamedTuple
 
 from starlette.responses import Response
@@ -22,6 +23,8 @@ MEMORY_BYTES: Final = 16 * 1024 * 1024
 """For the presses of all tokens together."""
 OVERHEAD_BYTES: Final = 2048
 """What a press is taken to need besides its subjects and the body of its response."""
+WORD_BYTES: Final = 200
+"""The same for a word of a subject, besides its letters."""
 REFUSALS: Final = {
     "press/late": "This arrived too late, so nothing was done. Try again.",
     "press/replaced": "A later press has replaced this one, so nothing was done.",
@@ -77,12 +80,17 @@ class Press:
     @property
     def size_bytes(self) -> int:
         """An estimate of the memory that it takes."""
-        words = sum(len(word) + 100 for subject in self.subjects for word in subject)
+        words = sum(len(word) + WORD_BYTES for subject in self.subjects for word in subject)
         return OVERHEAD_BYTES + len(self.response.body) + words
+
+    @cached_property
+    def wholes(self) -> frozenset[Subject]:
+        """Its subjects, and all that include them."""
+        return frozenset(subject[: end + 1] for subject in self.subjects for end in range(len(subject)))
 
     def shares_subject(self, other: "Press") -> bool:
         """Return whether one of the two presses could undo the other."""
-        return any(one[: len(two)] == two[: len(one)] for one in self.subjects for two in other.subjects)
+        return bool(self.wholes & other.subjects or other.wholes & self.subjects)
 
 
 @dataclass
@@ -147,12 +155,12 @@ class Presses:
         start_id, pressed_ms = press.stamp
         if start_id != self.clock.start_id or pressed_ms <= history.forgotten_ms:
             return "press/unknown"
+        if arrived_ms - pressed_ms >= PATIENCE_MS:
+            return "press/late"
         overtaking = history.list_overtaking(press, pressed_ms)
         if any(other.route == press.route and other.subjects >= press.subjects for other in overtaking):
             return "press/replaced"
-        if overtaking:
-            return "press/overtaken"
-        return "press/late" if arrived_ms - pressed_ms >= PATIENCE_MS else ""
+        return "press/overtaken" if overtaking else ""
 
     def _keep(self, history: _History, press: Press) -> None:
         press.answered_ms = self.clock.read_ms()

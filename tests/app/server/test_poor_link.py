@@ -1,10 +1,11 @@
 """The pages of a class behind a proxy that resets connections, loses responses and holds requests."""
 
+import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
 import httpx2
-from playwright.async_api import Page, expect
+from playwright.async_api import Page, Route, expect
 
 from tests.app.server.stage_pages import HURRY, connect
 from tests.browser.player import stop_clock
@@ -166,12 +167,13 @@ async def test_a_slow_refresh_is_drawn_unless_a_press_was_confirmed_meanwhile(sc
     await newer.release()
 
     before = await school.read_own(phone)
-    stale = []
-    await phone.route("**/class/me", lambda route: stale.append(route))
+    routes = asyncio.Queue[Route]()
+    await phone.route("**/class/me", routes.put)
     await phone.evaluate(f"void (window.looked = {LOOK})")
+    stale = await routes.get()
     await phone.locator("#answers button").first.press("Enter")
     await expect(phone.locator("#answers [aria-pressed=true]")).to_have_count(1)
-    await stale[0].fulfill(json=before)
+    await stale.fulfill(json=before)
     await phone.evaluate("window.looked")
     await expect(phone.locator("#answers [aria-pressed=true]")).to_have_count(1)
 
