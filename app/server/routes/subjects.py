@@ -20,7 +20,7 @@ def _write(value: object) -> str:
     return str(value)[:MAX_LETTERS]
 
 
-def _list_settings(group: str, *names: str) -> Callable[[Fields], list[Subject]]:
+def _list_settings(group: str, names: tuple[str, ...]) -> Callable[[Fields], list[Subject]]:
     """For a route that changes only the settings that it is given."""
     return lambda fields: [(group, name) for name in names if fields.get(name) is not None]
 
@@ -93,7 +93,7 @@ SUBJECTS: Final[dict[str, str | Callable[[Fields], list[Subject]]]] = {
     "PUT /class/bait/hands": "hands drill {signs} {id}",
     "PUT /class/lesson/candidates": "candidates",
     # Keeping order
-    "PATCH /class/controls": _list_settings("controls", "is_locked", "has_messages", "is_ended", "name", "naming"),
+    "PATCH /class/controls": _list_settings("controls", ("is_locked", "has_messages", "is_ended", "name", "naming")),
     "PUT /class/list": "controls naming",
     "POST /class/code": "code",
     "POST /class/approvals": _list_applicants,
@@ -106,7 +106,7 @@ SUBJECTS: Final[dict[str, str | Callable[[Fields], list[Subject]]]] = {
     "POST /class": "class",
     "DELETE /class": "class",
     # The network
-    "POST /class/clock": _list_settings("clock", "is_playing", "speed"),
+    "POST /class/clock": _list_settings("clock", ("is_playing", "speed")),
     "POST /class/past": "past",
     "DELETE /class/past": "past",
     "POST /class/taps": ADDS_UP,

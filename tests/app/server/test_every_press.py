@@ -28,7 +28,7 @@ class Trial(Presser):
 
     tried: frozenset[str] = frozenset()
 
-    async def look(self) -> object:
+    async def read_state(self) -> object:
         """Return what a write could have changed."""
         self.room.room.forget_shared()
         seen = await self.room.do("GET", "/class")
@@ -43,12 +43,12 @@ class Trial(Presser):
         method, pattern = route.split()
         body = {name: value for name, value in fields.items() if f"{{{name}}}" not in pattern}
         request = (method, pattern.format(**fields), token or self.room.teacher)
-        before = await self.look()
+        before = await self.read_state()
         late_key = await self.make_key()
         self.now_ms += PATIENCE_MS
         late = await self.send(late_key, *request, **body)
         assert (late.status_code, late.json()["rule"]) == (409, "press/late"), route
-        assert await self.look() == before, route
+        assert await self.read_state() == before, route
 
         key = await self.make_key()
         self.now_ms += PATIENCE_MS - 1
@@ -56,11 +56,11 @@ class Trial(Presser):
         assert first.is_success, (route, first.text)
         if pattern == "/class":
             self.room.teacher = first.json()
-        after = await self.look()
+        after = await self.read_state()
         self.now_ms += PATIENCE_MS
         repeat = await self.send(key, *request, **body)
         assert (repeat.status_code, repeat.content) == (first.status_code, first.content), route
-        assert await self.look() == after, route
+        assert await self.read_state() == after, route
         self.tried |= {route}
         return first.json()
 

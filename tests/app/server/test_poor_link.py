@@ -18,7 +18,7 @@ VOTE = "POST /api/v1/class/me/vote"
 QUESTION = {"ask": "Who checks?", "answers": ["Banks", "Nodes", "Nobody"], "is_poll": False}
 LOOK = "import('./web/class/api.js').then(({ refresh }) => refresh())"
 IMPATIENT = "AbortSignal.timeout = ((limit) => () => limit(2000))(AbortSignal.timeout.bind(AbortSignal))"
-LIST_PLACES = "(controls) => controls.map((control) => JSON.stringify(control.getBoundingClientRect()))"
+LIST_POSITIONS = "(controls) => controls.map((control) => JSON.stringify(control.getBoundingClientRect()))"
 
 
 @dataclass
@@ -137,7 +137,7 @@ async def test_an_answer_is_on_its_way_until_the_server_has_it_and_the_last_one_
     await expect(phone.get_by_text("Sending").or_(phone.get_by_role("alert"))).to_have_count(0)
 
     await phone.route("**/class/me", lambda route: route.abort())
-    places = await phone.locator("#own button").evaluate_all(LIST_PLACES)
+    positions = await phone.locator("#own button").evaluate_all(LIST_POSITIONS)
     await phone.clock.run_for(1000)
     shown = await phone.locator("#countdown").inner_text()
     await phone.clock.run_for(1000)
@@ -147,7 +147,7 @@ async def test_an_answer_is_on_its_way_until_the_server_has_it_and_the_last_one_
     await expect(phone.locator("#connection")).to_contain_text("reconnects by itself")
     await expect(phone.locator("#countdown")).to_have_text("0")
     await expect(banks).to_be_enabled()  # only the server closes it
-    assert await phone.locator("#own button").evaluate_all(LIST_PLACES) == places
+    assert await phone.locator("#own button").evaluate_all(LIST_POSITIONS) == positions
     await phone.unroute("**/class/me")
     await phone.evaluate(LOOK)
     await expect(phone.locator("#connection")).to_be_hidden()
