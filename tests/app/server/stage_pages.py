@@ -1,7 +1,7 @@
 """What the browser tests of the stage share: opening the projector, pressing “Next”, and checking legibility."""
 
 import httpx2
-from playwright.async_api import Page, expect
+from playwright.async_api import Page, Route, expect
 
 from tests.browser.waiting import poll
 
@@ -48,6 +48,12 @@ def connect(url: str = "", token: str = "", **options: object) -> httpx2.AsyncCl
     headers = {"Authorization": f"Bearer {token}"} if token else {}
     limits = httpx2.Limits(max_keepalive_connections=0)
     return httpx2.AsyncClient(base_url=f"{url}/api/v1", headers=headers, limits=limits, timeout=None, **options)
+
+
+async def lose_answer(route: Route) -> None:
+    """Let a request reach the server, but not its response the page."""
+    await route.fetch()
+    await route.abort()
 
 
 async def expect_legible(screen: Page, scene: str) -> None:

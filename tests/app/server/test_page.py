@@ -13,7 +13,7 @@ from playwright.async_api import Page, Route, expect
 from app.run.actions.accounts import LOOK_ALIKES
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
-from tests.app.server.stage_pages import HURRY, connect, press_next
+from tests.app.server.stage_pages import HURRY, connect, lose_answer, press_next
 from tests.browser.player import wait_until_ready
 from tests.helpers.class_pages import join
 from tests.helpers.lesson_files import FIRST_EDITION
@@ -74,11 +74,6 @@ async def expect_to_stay(phone: Page, problem: str) -> None:
         async with phone.expect_response("**/class/me"):
             pass
     await expect(phone.get_by_role("alert")).to_be_visible()
-
-
-async def lose_answer(route: Route) -> None:
-    await route.fetch()
-    await route.abort()
 
 
 async def test_a_class_of_five_pays_is_restarted_and_plays_a_war_game(serve, open_page, desktop) -> None:

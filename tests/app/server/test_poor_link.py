@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import httpx2
 from playwright.async_api import Page, Route, expect
 
-from tests.app.server.stage_pages import HURRY, connect
+from tests.app.server.stage_pages import HURRY, connect, lose_answer
 from tests.browser.player import stop_clock
 from tests.conftest import Served, page_fixture
 from tests.helpers.class_pages import join
@@ -18,6 +18,7 @@ VOTE = "POST /api/v1/class/me/vote"
 QUESTION = {"ask": "Who checks?", "answers": ["Banks", "Nodes", "Nobody"], "is_poll": False}
 LOOK = "import('./web/class/api.js').then(({ refresh }) => refresh())"
 IMPATIENT = "AbortSignal.timeout = ((limit) => () => limit(2000))(AbortSignal.timeout.bind(AbortSignal))"
+"""With this, a page gives up after two seconds."""
 LIST_POSITIONS = "(controls) => controls.map((control) => JSON.stringify(control.getBoundingClientRect()))"
 
 
@@ -151,6 +152,19 @@ async def test_an_answer_is_on_its_way_until_the_server_has_it_and_the_last_one_
     await phone.unroute("**/class/me")
     await phone.evaluate(LOOK)
     await expect(phone.locator("#connection")).to_be_hidden()
+
+
+async def test_the_advice_to_answer_again_goes_once_the_answer_is_counted(school: School, phone) -> None:
+    await school.api.put("/class/question", json=QUESTION)
+    await school.enter(phone)
+    await phone.evaluate(IMPATIENT)
+    await phone.route("**/class/me", lambda route: route.abort())
+    await phone.route("**/me/vote", lose_answer)
+    await phone.locator("#answers button").first.press("Enter")
+    await expect(phone.get_by_role("alert")).to_contain_text("isn't responding")
+    await phone.unroute("**/class/me")
+    await expect(phone.locator("#answers [aria-pressed=true]")).to_have_count(1)
+    await expect(phone.get_by_role("alert")).to_have_count(0)
 
 
 async def test_a_slow_refresh_is_drawn_unless_a_press_was_confirmed_meanwhile(school: School, phone) -> None:

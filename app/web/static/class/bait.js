@@ -25,7 +25,7 @@ function Answers({ id, has_signed: hasSigned, is_counted: isCounted, moral }) {
   if (hasSigned !== null) return h("h2", { role: "status" }, hasSigned ? "You signed." : "You rejected it.");
   if (isCounted) return h("h2", { role: "status" }, "Your answer was counted.");
   if (moral) return null;
-  const isSettled = ({ bait }) => bait?.id === id && bait.is_counted;
+  const isSettled = ({ bait }) => bait?.id !== id || bait.is_counted;
   const answer = (signs) => () => request("POST", "/class/me/bait", { signs, id }, { advice: AGAIN, isSettled });
   return h(
     "div",

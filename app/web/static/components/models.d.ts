@@ -75,7 +75,7 @@ export interface Message {
   candidates?: string[];
   /** What it says once a lost connection is back. */
   textWhenBack?: string;
-  /** Whether the server's state shows that the request has worked after all. */
+  /** Whether the server's state shows that the request has worked after all, or can't be made again. */
   isSettled?: (seen: object) => boolean;
 }
 

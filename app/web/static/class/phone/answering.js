@@ -32,7 +32,7 @@ function showGiven(/** @type {Tap} */ tap) {
 
 async function send(/** @type {Tap} */ tap) {
   const { id, answer, end } = tap;
-  const isSettled = ({ question }) => question?.id === id && (question.own === answer || question.is_counted);
+  const isSettled = ({ question }) => question?.id !== id || question.own === answer || question.is_counted;
   try {
     await request("POST", "/class/me/vote", { answer, id }, { advice: AGAIN, isSettled, signal: end.signal });
     if (!end.signal.aborted) showGiven(tap);
