@@ -189,3 +189,12 @@ async def test_an_order_for_a_student_spares_the_next_one_on_that_node(page: Pre
     for method, end in ("PATCH", ""), ("DELETE", ""), ("POST", "/ban"):
         assert (await room.send(method, path + end, name="Benno", id=ben["id"])).json()["rule"] == "command/target"
     assert room.room.roster.get(ben["node"]).name == "Cem"
+
+
+@pytest.mark.parametrize("kind", ["application/json", "application/x-www-form-urlencoded"])
+@pytest.mark.parametrize("body", ["{}", "null", "why=late", '{"id": 3}', "["])
+async def test_an_order_without_a_target_ignores_its_body_as_it_always_has(page: Presser, kind: str, body: str) -> None:
+    await page.press(*ASK[:2], **QUESTION)
+    headers = {"Authorization": f"Bearer {page.room.teacher}", "Content-Type": kind}
+    response = await page.room.client.request("DELETE", "/class/question", content=body, headers=headers)
+    assert response.status_code == 200
