@@ -20,6 +20,16 @@ pytestmark = pytest.mark.needs("Unix shells")
 START = read_readme_command("start")
 INSTALL_FOR_TESTS = read_readme_command("test").partition(" && ")[0]
 REINSTALL = ".venv/bin/pip install -q -c requirements.lock ."
+READ_ONLY = """
+import sys
+
+def refuse(event, arguments):
+    if event == "open" and str(arguments[0]).endswith("install.py") and "+" in (arguments[1] or ""):
+        raise PermissionError(13, "Permission denied")
+
+sys.addaudithook(refuse)
+"""
+"""As on Windows, where ``os.access`` doesn't look at a folder's permissions."""
 
 
 @pytest.fixture
@@ -131,6 +141,15 @@ def test_a_second_installation_waits_until_the_first_has_ended_or_is_killed(proj
     second.expect(r"Installed in \d+ s.\s+first")
     first.close()
     second.close()
+
+
+def test_an_installation_starts_in_a_folder_that_only_seems_writable(project: SmallProject) -> None:
+    project.start().check_returncode()
+    hook = project.folder / "read-only"
+    hook.mkdir()
+    (hook / "sitecustomize.py").write_text(READ_ONLY, encoding="utf-8")
+    repeated = project.start(PYTHONPATH=str(hook))
+    assert (repeated.stdout, repeated.stderr) == ("first\n", "")
 
 
 @pytest.mark.parametrize(

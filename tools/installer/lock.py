@@ -3,12 +3,11 @@
 The operating system holds the lock, so it ends with the process. It is on the script, since .venv may be replaced.
 """
 
-import os
 import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Final
+from typing import BinaryIO, Final
 
 from prepare_venv import PROJECT
 
@@ -23,14 +22,21 @@ LOCKED_BYTE: Final = 2**30
 @contextmanager
 def lock_folder() -> Iterator[None]:
     """Wait until no other installation is under way, and keep others waiting."""
-    mode = "r+b" if os.access(SCRIPT, os.W_OK) else "rb"  # NFS locks only files that are open for writing
-    with SCRIPT.open(mode, buffering=0) as script:
+    with _open_script() as script:
         script.seek(LOCKED_BYTE)
         if _must_wait(script.fileno()):
             say("Waiting for another installation in this folder to finish.")
             while _must_wait(script.fileno()):
                 time.sleep(RETRY_S)
         yield
+
+
+def _open_script() -> BinaryIO:
+    """Open it for writing, which NFS needs for a lock, if that is allowed. On Windows, only trying tells."""
+    try:
+        return SCRIPT.open("r+b", buffering=0)
+    except OSError:
+        return SCRIPT.open("rb", buffering=0)
 
 
 def _must_wait(descriptor: int) -> bool:
