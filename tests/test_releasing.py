@@ -1,6 +1,7 @@
 """What a release depends on: its tag, its tests, and a program that reads its files alike on every system."""
 
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -74,6 +75,24 @@ def test_a_failed_stage_stops_at_its_error_and_cancels_no_other() -> None:
     assert done.returncode == 1
     assert "too far" not in done.stdout
     assert re.search(r"reached\n\none +FAILED +\d+ s\ntwo +passed +\d+ s\n$", done.stdout)
+
+
+@pytest.mark.needs("Unix shells")
+def test_the_local_script_names_missing_programs_and_unknown_tiers_at_once(tmp_path: Path) -> None:
+    (tmp_path / "git").write_text("#!/bin/sh\necho .\n", encoding="utf-8")
+    (tmp_path / "id").write_text("#!/bin/sh\necho 1000\n", encoding="utf-8")
+    for program in ("git", "id"):
+        (tmp_path / program).chmod(0o755)
+
+    def run(*arguments: str) -> subprocess.CompletedProcess[str]:
+        command = [shutil.which("bash"), ".ci/run", *arguments]
+        return subprocess.run(
+            command, cwd=ROOT, env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False
+        )
+
+    assert re.search(r"Install .* npm chromium-headless-shell .* xvfb", run().stderr)
+    assert re.search(r"Install .*: nodejs npm\n", run("source").stderr)
+    assert run("slow").returncode == run("--full", "quick").returncode == 2
 
 
 def test_the_known_failure_of_the_chaos_runs_hides_no_other() -> None:

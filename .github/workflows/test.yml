@@ -30,6 +30,7 @@ jobs:
       - run: python tools/check_style.py
       - run: mypy
       - run: lint-imports
+      - run: python tools/check_cycles.py
       - run: npm ci --no-audit --no-fund
       - run: npm run check
 
