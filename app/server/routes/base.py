@@ -1,8 +1,8 @@
 """Shared by all routes: access, models filled from the run's tables, pagination and ETags."""
 
 from collections.abc import Callable, Coroutine, Sequence
-from dataclasses import dataclass
 from contextlib import suppress
+from dataclasses import dataclass
 from hashlib import blake2b
 from typing import Annotated, Any, Final, Generic, TypeVar
 

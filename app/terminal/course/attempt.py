@@ -246,7 +246,7 @@ def _warn_of_old_hand_in(app: Program, attempt: Attempt) -> None:
         return
     name = name_set_hand_in(attempt.lesson_set, student)
     if (app.saves.directory / name).exists():
-        app.withdraw(lambda notice: str(notice.message).startswith(HAND_IN))
+        app.withdraw(lambda notice: notice.severity == "information")  # such as the advice to hand in that file
         app.show_notice("Your zip file lacks this result. Hand in again from the lesson list.", "warning")
 
 

@@ -162,8 +162,11 @@ def get_block_of(program, item):
 
 def check_opened(program, item):
     screen = program.screen
-    if screen.is_modal or screen is program.home or item.kind == "node":
-        assert item.kind != "node" or screen.is_modal or screen.node == item.key
+    assert screen is not program.home, f"nothing has opened for {item}"
+    if screen.is_modal:  # an explanation of the line
+        return
+    if item.kind == "node":
+        assert screen.node == item.key
     else:
         assert item in (getattr(screen, "_entity", None), screen.get_subject())
 

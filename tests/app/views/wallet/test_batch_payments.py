@@ -307,6 +307,7 @@ def test_a_recipient_called_total_is_paid(monkeypatch: pytest.MonkeyPatch) -> No
     ("text", "expected"),
     [
         ("Waffle (token),1", ["Waffle (token)"]),
+        ("Omar,1\nInes,2\nWaffle (token);2;rooms 3,5", ["Omar", "Ines", "Waffle (token)"]),
         ("Amount,Payee\n1,Waffle (token)", ["Waffle (token)"]),
         ("Name,Wallet,Amount\nThe shop,Waffle (token),1", ["Waffle (token)"]),
         ("Waffle (token)\nRecipient,Amount\nOmar,1", ["Omar"]),
