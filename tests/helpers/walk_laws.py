@@ -204,6 +204,7 @@ def take_over_choices(used, new):
         for old_part, new_part in pairs:
             for name in names:
                 setattr(new_part, name, getattr(old_part, name))
+            new_part.refresh()
     if isinstance(new, LabView):
         new._show_choice()
 
@@ -225,8 +226,10 @@ async def read_screen(app, pilot, name, like=None):
         await pilot.pause()
         focused = app.focused
         app.screen.set_focus(None)
-        for text in stage.query(f".{LASTING}, SourceView"):
+        for text in stage.query(f".{LASTING}, SourceView, Input"):
             text.scroll_home(animate=False, immediate=True)
+        for network_map in stage.query(NetworkMap):  # only the used program has a pointer
+            network_map.hovered = None
         await app.screen.query("ToastHolder").remove()
         for _ in range(2):  # the first layout tells it how much room it has
             app.show()

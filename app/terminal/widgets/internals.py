@@ -13,6 +13,7 @@ from abc import abstractmethod
 from collections.abc import Iterable
 from contextlib import suppress
 from typing import Any, Final
+from weakref import WeakKeyDictionary
 
 import rich._wrap
 from rich.color import ColorSystem
@@ -153,6 +154,10 @@ class AreaCompositor(Compositor):
 
     _areas: tuple[Region, ...] = ()
 
+    def __init__(self) -> None:
+        super().__init__()
+        self._painted_heights = WeakKeyDictionary[Widget, int]()
+
     def render_partial_update(self) -> ChopsUpdate | None:
         """Remember the changed areas."""
         self._areas = tuple(self._dirty_regions)
@@ -162,9 +167,10 @@ class AreaCompositor(Compositor):
             self._areas = ()
 
     def _get_renders(self, crop: Region | None = None) -> Iterable[tuple[Region, Region, list[Strip]]]:
-        if not crop:
-            return super()._get_renders(crop)
         shown = self.visible_widgets
+        if not crop:
+            self._drop_lines_of_other_heights(shown)
+            return super()._get_renders(crop)
         changed = {}
         areas = self._areas or (crop,)
         for widget, (region, clip) in shown.items():  # from front to back
@@ -172,12 +178,20 @@ class AreaCompositor(Compositor):
             if any(map(seen.overlaps, areas)):
                 changed[widget] = region, clip
                 areas = tuple(area for area in areas if not seen.contains_region(area))
+        self._drop_lines_of_other_heights(changed)
         self._visible_widgets = changed
         try:
             return list(super()._get_renders(crop))
         finally:
             if self._visible_widgets is changed:  # otherwise Textual has discarded or renewed it meanwhile
                 self._visible_widgets = shown
+
+    def _drop_lines_of_other_heights(self, widgets: dict[Widget, tuple[Region, Region]]) -> None:
+        """Textual may paint a widget at a height of which it never tells it, and would keep those lines."""
+        for widget, (region, _) in widgets.items():
+            if self._painted_heights.get(widget) != region.height:
+                self._painted_heights[widget] = region.height
+                widget._styles_cache.clear()
 
 
 class BaseScreen(Screen[None]):

@@ -13,6 +13,7 @@ from textual.errors import NoWidget
 from textual.geometry import Offset
 from textual.screen import Screen
 from textual.scroll_view import ScrollView
+from textual.selection import Selection
 from textual.timer import Timer
 from textual.widget import Widget
 
@@ -93,6 +94,10 @@ class Selecting(_Base):
         if self._pressed_widget is not None and self.focused is not self._focused_at_press:
             self._pressed_widget.point_at(None)
 
+    def validate_selections(self, selections: dict[Widget, Selection]) -> dict[Widget, Selection]:
+        """Leave out the widgets without text to select. Textual includes the one on which a drag ends."""
+        return {widget: selection for widget, selection in selections.items() if widget.allow_select}
+
     def watch_selections(self) -> None:
         """Keep the text. A drag that has selected some follows no link."""
         if not self.selections:
@@ -118,7 +123,7 @@ class Selecting(_Base):
         """Yield the selected parts. A triple click also takes containers, for which Textual has placeholders."""
         for widget, selection in self.selections.items():
             has_text = isinstance(widget, ScrollView) or not widget.is_container
-            if widget.is_attached and widget.allow_select and has_text and widget.region:
+            if widget.is_attached and has_text and widget.region:
                 with suppress(IndexError):  # Textual's answer to a text that has become shorter
                     yield from widget.get_selection(selection) or ()
 

@@ -12,6 +12,7 @@ from chain.analytics.design import NetworkDesign
 from chain.analytics.diagnosis import Diagnosis, diagnose
 from chain.analytics.grades import Grade, Weight, compute_grades, read_weights
 from chain.analytics.market import Signal, read_signals
+from chain.simulation.facts import is_partitioned
 from chain.simulation.simulation import Simulation
 from chain.units import TimeUs
 
@@ -30,6 +31,8 @@ class Readings:
         """Current points of grades and values of metrics."""
         self.at_us: TimeUs | None = None
         """The moment of ``now``."""
+        self.is_split = False
+        """Whether the network was split at that moment."""
         self.samples = {0: self.now}
         """The values at the time of some blocks, by height; the last is ``now``. Replaced on each update."""
         self.history = dict[int, Sample]()
@@ -122,6 +125,7 @@ class Readings:
         self.grades = {grade.name: self.design.annotate(grade, sample, troubles) for grade in grades}
         if sample is not self.now:
             self._diagnoses = {}
+            self.is_split = is_partitioned(self.analysis.simulation.world)
         self.now = sample
         self.samples = earlier | {height: sample}
         moments = {key.time_us: old for key, old in past.items()} | self._past.gaps

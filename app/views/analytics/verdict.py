@@ -11,7 +11,6 @@ from chain.analytics.diagnosis.model import HEALTHY
 from chain.analytics.grades import Grade, read_weights
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.protocol_file import find_file_name
-from chain.simulation.facts import is_partitioned
 from chain.units import Hash
 
 TONES: Final[dict[str, Tone]] = {"A": "good", "B": "good", "C": "warning", "D": "bad", "F": "bad"}
@@ -59,7 +58,7 @@ def describe_weakest(readings: Readings, grade: Grade) -> str:
     )
     if metric.finding and is_default:  # another scale may call the opposite values bad
         template = {0.0: metric.finding_for_zero, 1.0: metric.finding_for_one}.get(value) or metric.finding
-        if value > 1 and grade.weakest in _HOLDER_COUNTS and is_partitioned(readings.analysis.simulation.world):
+        if value > 1 and grade.weakest in _HOLDER_COUNTS and readings.is_split:
             template += ", and fewer may be enough while the network is split"
         return template.format(format_roughly(value))
     return f"{grade.weakest.replace('_', ' ')} is {format_value(value)} {metric.unit}".rstrip()

@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 from textual.content import Content
 from textual.geometry import Size
 from textual.message import Message
+from textual.reactive import reactive
 from textual.widgets import Static
 
 from app.base.formatting import plural
@@ -314,7 +315,7 @@ def _draw_block(canvas: Canvas, inclusion: BlockInclusion, x: int) -> None:
 class HistoryChart(LineChart):
     """A chart over time, with a mark for each fault or attack. That of grades has their letters on its axis."""
 
-    marks: OfRun[tuple[float, ...]] = ()
+    marks: OfRun[reactive[tuple[float, ...]]] = reactive(())
     has_letters = False
 
     def draw(self, canvas: Canvas) -> None:

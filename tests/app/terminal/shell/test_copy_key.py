@@ -6,7 +6,7 @@ import pytest
 from textual.containers import ScrollableContainer
 from textual.geometry import Offset
 from textual.widget import Widget
-from textual.widgets import Input, Static, TextArea
+from textual.widgets import Input, OptionList, Static, TextArea
 
 from app.terminal.shell.copying import WRITE_DOWN
 from app.terminal.views.manual.manual import ManualReader
@@ -163,6 +163,15 @@ async def test_a_key_ends_the_pointing_at_the_card(tmp_path, copy):
         assert await copy(player) == await copy(player) == [player.app.account.address_text]
         await player.press("down")
         assert await copy(player) == [player.payments[0].view.id.hex()]
+
+
+async def test_a_drag_that_ends_on_a_list_does_not_highlight_it(tmp_path):
+    async with play_with_coins(tmp_path, (80, 24)) as player:
+        screen = player.app.screen
+        await screen.mount(news := Static("block 12 is final"), options := OptionList("one", "two"), before=1)
+        await player.pause()
+        await drag(player.pilot, news.region.offset, options.content_region.offset + Offset(2, 1))
+        assert list(screen.selections) == [news]
 
 
 async def test_nothing_in_restore_is_copied_or_cut(tmp_path, copy):

@@ -14,7 +14,7 @@ from rich.console import Console
 from textual.app import App
 from textual.content import Content
 from textual.dom import DOMNode
-from textual.geometry import Region
+from textual.geometry import Region, Size
 from textual.screen import Screen
 from textual.widget import Widget
 from textual.widgets import Button, Checkbox, Input, OptionList, RadioButton, Static
@@ -138,6 +138,7 @@ def test_the_attributes_used_by_the_subclasses_still_exist() -> None:
         (DOMNode(), {"_pruning"}),
         (Screen(), {"_compositor"}),
         (Widget, {"_focus_sort_key"}),
+        (Widget(), {"_styles_cache"}),
         (internals.AreaCompositor(), {"_dirty_regions", "_visible_widgets"}),
     ]
     for owner, names in expected:
@@ -253,3 +254,18 @@ async def test_mounts_a_screen_without_showing_it() -> None:
         await pilot.pause()
         assert page.is_mounted
         assert page not in app.screen_stack
+
+
+async def test_a_frame_is_closed_after_a_paint_at_a_height_that_the_widget_was_not_given() -> None:
+    panel = Static("text")
+    panel.styles.border = ("round", "red")
+    panel.styles.height = "100%"
+    async with App().run_test(size=(20, 5)) as pilot:
+        screen = internals.BaseScreen()
+        await pilot.app.push_screen(screen)
+        await screen.mount(panel)
+        await pilot.pause()
+        for size in (Size(20, 6), Size(20, 5)):
+            screen._compositor.reflow(screen, size)
+            left_side = "".join(strip.text[0] for strip in internals.render_screen(screen))
+            assert left_side == f"╭{'│' * (size.height - 2)}╰"

@@ -351,3 +351,17 @@ def test_the_number_of_nodes_that_can_halt_the_chain_is_qualified_during_a_parti
         assert ("fewer may be enough" in finding) == is_split
         verdict = build_verdict(readings)
         assert not any("so far" in other.sentence for other in verdict.others), "it knows only the present grades"
+    simulation.submit(parse_fault("partition n01 n02 for 1m"))
+    simulation.run_until("181s")
+    assert describe_weakest(readings, readings.grades["decentralisation"]) == finding, "it is about the moment read"
+
+
+async def test_a_fault_in_a_paused_run_is_marked_in_the_chart(start_still: Start) -> None:
+    """It doesn't change the chart's line."""
+    async with start_still(seconds=120, views=VIEWS, size=(120, 36)) as (app, pilot):
+        view = await open_view(app, pilot)
+        app.session.simulation.submit(parse_fault("partition half"))
+        app.session.simulation.run_until("120s")
+        view.show_curve()
+        await pilot.pause()
+        assert "✕" in next(line for line in app.get_text().splitlines() if "└" in line)
