@@ -12,6 +12,7 @@ from app.terminal.shell.forms import Dialog, Field, Form, FormButton
 from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.description import Description
 from app.terminal.widgets.modal import MARGIN_COLUMNS, MARGIN_ROWS
+from app.terminal.widgets.top_line import TopLine
 from tests.helpers.wallet_player import Player, play, play_with_coins
 
 LONG_CAPTION = "Watch the second miner closely. " * 7
@@ -46,11 +47,11 @@ def find_box(player: Player) -> Region:
 
 
 def find_slivers(player: Player) -> list[str]:
-    """Name the sides at which a thin strip of the screen behind shows. The key line is not one."""
+    """Name the sides at which a thin strip of the screen behind shows. The key line and the top line are none."""
     window = player.app.size
     box = find_box(player)
     columns = {"left": box.x, "right": window.width - box.right}
-    rows = {"top": box.y, "bottom": window.height - 1 - box.bottom}
+    rows = {"top": box.y - len(player.app.screen.query(TopLine)), "bottom": window.height - 1 - box.bottom}
     return [
         *(side for side, gap in columns.items() if 0 < gap < MARGIN_COLUMNS),
         *(side for side, gap in rows.items() if 0 < gap < MARGIN_ROWS),
