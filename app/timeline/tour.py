@@ -223,7 +223,7 @@ class _Reader:
             return self._offer_race("The network healed too early for your payment to be undone.", view.id)
         if view.block is paid_in:
             return Scene(Step.AWAIT_REORG, "The links are restored. Now one chain has to give way.", payment=view.id)
-        undone = f"{self._name(paid_in).capitalize()} went stale, or left the chain, which undid your payment."
+        undone = f"{self._name(paid_in).capitalize()} went stale: it left the chain, which undid your payment."
         if view.is_waiting:
             # Another node may have mined it again already, which the page above shows.
             text = f"{undone} It is back in your node's mempool. Such a switch of chains is called a reorg."
