@@ -3,6 +3,7 @@
 A terminal reports only the letter. For an alphabet with several layouts, the most common one counts.
 """
 
+import re
 import unicodedata
 from typing import Final
 
@@ -28,6 +29,12 @@ _ROWS: Final = (
     ("ㅃㅉㄸㄲㅆㅒㅖ", "QWERTOP"),
 )
 _PLACES: Final = {letter: key for letters, keys in _ROWS for letter, key in zip(letters, keys, strict=True)}
+_MODIFIER: Final = re.compile(r"(left|right|iso_level\d)_(shift|control|alt|super|hyper|meta)|(caps|num|scroll)_lock")
+
+
+def is_modifier(key: str) -> bool:
+    """Return whether a key is a modifier or a lock key by itself, which kitty's protocol reports."""
+    return _MODIFIER.fullmatch(key.rpartition("+")[2]) is not None
 
 
 def is_foreign(character: str) -> bool:

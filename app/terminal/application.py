@@ -18,6 +18,7 @@ from textual.worker import WorkerCancelled
 
 from app.base.background import IS_POSSIBLE, run_beside
 from app.base.commands import EVERYWHERE
+from app.base.keyboards import is_modifier
 from app.base.models import WorkView
 from app.base.storage.errors import StorageError
 from app.terminal.delivery import Delivery
@@ -32,7 +33,6 @@ from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
-from app.terminal.widgets.internals import is_modifier
 from app.terminal.widgets.phase import Phase
 from app.terminal.widgets.prose import PROSE_CELLS
 from app.terminal.widgets.top_line import SMALL_WINDOW, is_window_small, remove_top_line, show_top_line

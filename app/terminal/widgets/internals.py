@@ -22,7 +22,6 @@ from rich.text import Text
 from textual._ansi_sequences import SYNC_END, SYNC_START
 from textual._compositor import ChopsUpdate, Compositor, CompositorUpdate
 from textual._context import active_message_pump
-from textual._keyboard_protocol import MODIFIER_FUNCTIONAL_KEYS
 from textual._xterm_parser import _MAX_SEQUENCE_SEARCH_THRESHOLD, XTermParser
 from textual.app import App
 from textual.binding import Binding
@@ -113,11 +112,6 @@ def get_key_bindings(node: DOMNode, key: str) -> list[Binding]:
 def get_key_name(character: str) -> str:
     """Return Textual's name for the key of a character, such as ``question_mark``."""
     return _character_to_key(character)
-
-
-def is_modifier(key: str) -> bool:
-    """Return whether a key is a modifier or a lock key by itself, which kitty's protocol reports."""
-    return key.rpartition("+")[2] in (*MODIFIER_FUNCTIONAL_KEYS, "caps_lock", "num_lock", "scroll_lock")
 
 
 def get_highlighted_line(options: OptionList) -> int:
