@@ -237,7 +237,7 @@ class FollowPage(RunScreen):
         if not views.get(self.traveller).is_waiting:
             return ""
         wallet = _name_key("go.wallet")
-        return f"Speed up is in the wallet: press {wallet}, select it, then press {_name_key('wallet.speed-up')}."
+        return f"Speed up this payment: press {wallet}, select it, then press {_name_key('wallet.speed-up')}."
 
     def _offers_healing(self) -> bool:
         """Return whether an outage holds the transaction up, and the user can end it."""

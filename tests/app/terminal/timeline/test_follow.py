@@ -204,7 +204,7 @@ async def test_the_way_to_speed_up_works_and_is_named_only_while_the_payment_wai
         await player.pay("Omar", "5")
         await player.press("enter")
         await player.advance(1)
-        await player.see("Speed up is in the wallet")
+        await player.see("Speed up this payment")
         await player.press("3", "u")
         await player.see("Speed up by replacing")
         await player.press("enter")
