@@ -1,11 +1,12 @@
 """Cheques, phrases, messages and shops show what the run says, and a prediction shows no outcome."""
 
+from decimal import Decimal
 from functools import cache
 
 import pytest
 
 from app.base.glyphs import to_ascii
-from app.course.catalogue import iter_lessons
+from app.course.catalogue import find_lesson, iter_lessons
 from app.course.gestures import list_figures, touch
 from app.course.solving import Stages, play_entries
 from app.figures.wallet import AMOUNT
@@ -29,6 +30,18 @@ def begin(name, step_id):
 
 def show(run):
     return list_figures(run)[0]
+
+
+@pytest.mark.parametrize("seed", range(1, 7))
+def test_the_rounded_balances_and_their_change_add_up(seed):
+    run = Stages(find_lesson("your-first-payment"), seed).open(1)
+    run.guess(0)
+    before = show(run).assets[0]
+    play_entries(run)
+    after = show(run).assets[0]
+    change = Decimal(after.change.replace("−", "-"))
+    assert Decimal(before.whole + before.fraction) + change == Decimal(after.whole + after.fraction)
+    assert show(run).sentence == f"The wallet holds {-change} coins less than before."
 
 
 def test_a_key_signs_each_amount_differently():

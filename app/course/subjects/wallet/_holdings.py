@@ -141,7 +141,7 @@ def _describe_change(asset: Asset) -> str:
 
 def _build_asset(name: str, unit: str, before: int, now: int, decimals: int) -> Asset:
     step = 10 ** max(0, decimals - DECIMALS)
-    change = (now - before + step // 2) // step * step
+    change = (now // step - before // step) * step  # balances are shown rounded down, and the three must add up
     sign = "+" if change > 0 else "−"
     written = sign + units.format_amount(abs(change), DECIMALS, decimals) if change else ""
     return build_asset(name, unit, now, decimals, shown_decimals=DECIMALS, change=written)
