@@ -64,7 +64,9 @@
     for (let around = element; around !== page; around = around.parentElement) {
       const beyond = reach(ink, around.getBoundingClientRect());
       const isClipped = beyond > SLACK && getComputedStyle(around).overflow !== "visible";
-      if (isClipped || (beyond > BLEED && around.matches(".figure, .figure-bar > *, #screen"))) {
+      const spills = beyond > BLEED && around.matches(".figure, .figure-bar > *, #screen");
+      const leavesTile = beyond > SLACK && around.matches(".blocks-block") && element.matches("span");
+      if (isClipped || spills || leavesTile) {
         flaws.add(`“${text}” ${isClipped ? "is clipped by" : "overflows"} ${name(around)}`);
         return false;
       }

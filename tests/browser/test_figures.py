@@ -13,7 +13,17 @@ from app.course.subjects.chart import formula
 from app.figures.model import Type
 from tests.browser.bridge import Bridge
 from tests.browser.flaws import PHONE, TURNED_PHONE, find_flaws_both_ways
-from tests.browser.player import FIND_SPOT, OPENING_MS, SIDEWAYS, UPRIGHT, Player, Typist, stop_clock, wait_until_ready
+from tests.browser.player import (
+    FIND_SPOT,
+    OPENING_MS,
+    SIDEWAYS,
+    UPRIGHT,
+    Player,
+    Typist,
+    make_guess,
+    stop_clock,
+    wait_until_ready,
+)
 from tests.conftest import page_fixture
 from tests.helpers.lesson_files import sample_course
 from tests.helpers.web_lessons import CAST_LESSON, FIGURE_LESSON, STORY_LESSON
@@ -91,6 +101,24 @@ async def test_the_label_of_an_arrow_between_two_lanes_covers_no_card(bridge: Br
     thief, site = [await card.bounding_box() for card in (await page.locator(".flows-card").all())[1:]]
     edges = [round(edge) for edge in (thief["x"] + thief["width"], label["x"], label["x"] + label["width"], site["x"])]
     assert edges == sorted(edges)
+
+
+async def test_labels_stay_inside_their_blocks_on_a_laptop(bridge: Bridge) -> None:
+    page = bridge.page
+    await page.set_viewport_size({"width": 1366, "height": 650})
+    await bridge.open("your-first-payment")
+    await make_guess(page)
+    await expect(page.locator(".blocks-block").first).to_have_text("block 0")
+    assert await Player(page, bridge).find_flaws() == []
+
+
+async def test_slanting_arrows_have_heads_too(bridge: Bridge) -> None:
+    await bridge.open("exam-short-path-spy")
+    lines = await bridge.page.locator(".layers-gap line").all()
+    assert lines
+    for line in lines:
+        marker = (await line.get_attribute("marker-end")).removeprefix("url(").removesuffix(")")
+        assert await bridge.page.locator(f"{marker} path").first.evaluate(READ_STYLE, "fill") != "none"
 
 
 async def test_a_long_script_follows_its_cursor_on_a_small_phone(bridge: Bridge) -> None:

@@ -240,6 +240,7 @@ def _get_pen(state: State) -> str:
 def _draw_links(sheet: Sheet, band: Band, left: int, y: int) -> None:
     """Draw the links to a layer. Where lines share a cell, a lit one is drawn alone, so that it can be followed."""
     cells = defaultdict[tuple[int, int], dict[State, str]](dict)
+    heads = dict[tuple[int, int], Link]()
     for link in (link for link in band.layer.links if link.ending != "none"):
         top, bottom = (left + int(share * band.width - 0.5) for share in (link.top, link.bottom))
         if top == bottom and (link.label or link.ending != "line"):
@@ -248,10 +249,16 @@ def _draw_links(sheet: Sheet, band: Band, left: int, y: int) -> None:
         for (column, row), directions in _iter_cells(top, bottom, band.gap):
             cell = cells[column, y + row]
             cell[link.state] = cell.get(link.state, "") + directions
+        end = column, y + row
+        if link.ending != "line" and (end not in heads or link.state in LIT):
+            heads[end] = link
     for (column, row), by_state in cells.items():
         state = max(by_state, key=LIT.__contains__)
         joint = JOINTS["".join(direction for direction in "udlr" if direction in by_state[state])]
         sheet.put(column, row, joint[state in LIT], _get_pen(state))
+    for (column, row), link in heads.items():
+        ends = LIT_ENDS if link.state in LIT else ENDS
+        sheet.put(column, row, ends[link.ending], _get_pen(link.state))
 
 
 def _iter_cells(top: int, bottom: int, rows: int) -> Iterator[tuple[tuple[int, int], str]]:

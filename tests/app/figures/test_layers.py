@@ -2,7 +2,9 @@
 
 import pytest
 
-from app.course.gestures import commit, touch
+from app.course.catalogue import find_lesson
+from app.course.gestures import commit, list_figures, touch
+from app.course.solving import Stages
 from app.figures.layers import Card, Link, connect, spread
 from app.terminal.figures import tree
 from chain.errors import InvalidInput
@@ -27,6 +29,13 @@ def test_a_link_slants_between_neighbours_and_runs_straight_from_a_wide_card():
     assert [(link.top, link.bottom) for link in (*second.links, *third.links)] == [(0.75, 0.75), (0.25, 0.5)]
     with pytest.raises(InvalidInput, match="next row"):
         connect([wide, pair, single], [Link("wide", "c")])
+
+
+def test_every_arrow_has_a_head_in_the_terminal():
+    figure = list_figures(Stages(find_lesson("exam-short-path-spy"), 1).open(0))[0]
+    links = figure.layers.rows[1].links
+    assert {link.top == link.bottom for link in links} == {True, False}
+    assert read(draw(tree, figure)).count("▼") == len(links)
 
 
 def test_only_the_price_moves_the_meter_and_both_handles_must_be_tried():

@@ -174,6 +174,7 @@ export function listStarts(/** @type {Lane} */ lane, /** @type {number} */ index
 function drawLane(hands, lane, index) {
   const starts = listStarts(lane, index);
   const place = (/** @type {Block} */ { column, size }) => vars({ column, size });
+  const letters = Math.max(1, ...lane.blocks.map(({ label }) => label.length));
   const drawBlock = (/** @type {Block} */ block) =>
     Part(
       hands,
@@ -190,7 +191,11 @@ function drawLane(hands, lane, index) {
     h("div", { class: "blocks-heading" }, h("span", null, lane.label), h("b", null, lane.note)),
     h(
       "div",
-      { class: "blocks-track", "aria-hidden": !lane.blocks.some((block) => hands.find(block.id)) },
+      {
+        class: "blocks-track",
+        style: vars({ letters }),
+        "aria-hidden": !lane.blocks.some((block) => hands.find(block.id)),
+      },
       starts.map((block) => h("i", { key: block.column, class: "blocks-elbow", style: place(block) })),
       lane.limit !== null && h("i", { class: "blocks-limit", style: vars({ size: lane.limit }) }),
       lane.blocks.map(drawBlock),

@@ -7,6 +7,8 @@ import { Knob, locate, Mark, Part, Sentence, Slider, vars } from "./parts.js";
 /** @import {Hands} from "./model.js" */
 
 const FEW_ROWS = 2;
+/** How a slanting line ends, in pixels from its last point. It comes from the left. */
+const HEADS = { arrow: "M2 0L-10 -6V6Z", blocked: "M-10 -10h4v20h-4Z" };
 /** The outlines of shapes, and what is drawn inside them, in a square of 100 that is stretched over the card. */
 const OUTLINES = {
   sack: ["M42 22L34 3H66L58 22H72Q97 22 97 50V72Q97 97 72 97H28Q3 97 3 72V50Q3 22 28 22Z", "M42 22H58"],
@@ -38,8 +40,6 @@ export function Layers({ rows, frame, heading, footing }, hands) {
 function Gap(/** @type {Layer} */ { links }, /** @type {number} */ depth) {
   const slanting = links.filter(({ top, bottom }) => top !== bottom);
   const straight = links.filter(({ top, bottom }) => top === bottom);
-  const drawLine = ({ source, target, state, top, bottom }) =>
-    h("path", { key: `${source} ${target} ${state}`, class: `state-${state}`, d: `M${top} 0L${bottom} 1` });
   const isLabelled = links.some(({ label, ending }) => label && ending !== "none");
   return h(
     "div",
@@ -48,8 +48,22 @@ function Gap(/** @type {Layer} */ { links }, /** @type {number} */ depth) {
       class: classes("layers-gap", isLabelled && "layers-labelled", slanting.length > 0 && "layers-slanting"),
       style: vars({ depth }),
     },
-    h("svg", { viewBox: "0 0 1 1", preserveAspectRatio: "none", "aria-hidden": true }, slanting.map(drawLine)),
+    h("svg", { "aria-hidden": true }, slanting.map(Slanting)),
     straight.map(Straight),
+  );
+}
+
+/** A marker takes its colour from where it is defined, so each state has its own. */
+function Slanting(/** @type {Link} */ { source, target, state, ending, top, bottom }) {
+  const id = `layers-${ending}-${state}`;
+  const marker = { id, markerUnits: "userSpaceOnUse", orient: "auto", overflow: "visible" };
+  const ends = { x1: `${100 * top}%`, y1: 0, x2: `${100 * bottom}%`, y2: "100%" };
+  const hasHead = ending in HEADS;
+  return h(
+    "g",
+    { key: `${source} ${target} ${state}`, class: `state-${state}` },
+    hasHead && h("marker", marker, h("path", { d: HEADS[ending] })),
+    h("line", { ...ends, "marker-end": hasHead && `url(#${id})` }),
   );
 }
 
