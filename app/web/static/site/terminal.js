@@ -10,6 +10,11 @@ const LINE_HEIGHT = 1.17;
 const MIN_FONT_PX = 7;
 const MAX_FONT_PX = 16;
 const MIN_ROWS = 24;
+/** Half as large again as MAX_FONT_PX, once the page is zoomed to 200 %. */
+const ZOOMED_FONT_PX = 12;
+/** The height of a window, in font sizes, that has room for the bar and for 24 or 20 rows of whole pixels. */
+const WINDOW_OF_24_ROWS = 31.2;
+const WINDOW_OF_20_ROWS = 25.2;
 const CLIPBOARD_SEQUENCE = 52;
 export const LEAVE_KEY = "F6";
 
@@ -19,14 +24,26 @@ let attempts = 0;
 
 export const getTerminal = () => current;
 
+/**
+ * Return the largest font that the window's height allows. Rows give way, down to 20, before it falls below
+ * ZOOMED_FONT_PX. It follows the whole window: the bar grows with the zoom, so what is left below it would shrink.
+ */
+function findFontForWindow() {
+  const height = byId("program").clientHeight;
+  return Math.max(height / WINDOW_OF_24_ROWS, Math.min(ZOOMED_FONT_PX, height / WINDOW_OF_20_ROWS));
+}
+
 function fit(terminal, addon) {
   const { clientWidth: width, clientHeight: height } = byId("terminal");
   if (width) {
     const columns = width < 600 ? 60 : 80;
-    const fitting = Math.min(Math.floor((width / columns / LETTER_WIDTH) * 4) / 4, height / MIN_ROWS / LINE_HEIGHT);
+    const isPresenting = byId("program").hasAttribute("data-presenting");
+    const keepsRows = isPresenting || matchMedia("(pointer: coarse)").matches;
+    const byHeight = keepsRows ? height / MIN_ROWS / LINE_HEIGHT : findFontForWindow();
+    const byWidth = width / columns / LETTER_WIDTH;
+    const largest = isPresenting ? Infinity : MAX_FONT_PX; // for the back row
     const { options } = terminal;
-    const largest = byId("program").hasAttribute("data-presenting") ? Infinity : MAX_FONT_PX; // for the back row
-    options.fontSize = Math.max(MIN_FONT_PX, Math.min(largest, fitting));
+    options.fontSize = Math.max(MIN_FONT_PX, Math.min(largest, byHeight, byWidth));
     // Some browsers round letters to whole pixels.
     const isCramped = ({ cols, rows }) => cols < columns || (options.fontSize > MAX_FONT_PX && rows < MIN_ROWS);
     while (options.fontSize > MIN_FONT_PX && isCramped(addon.proposeDimensions())) options.fontSize -= 0.25;
