@@ -34,6 +34,11 @@ FIND_STROKE = """(input, target) => {
   };
   return [input.valueAsNumber, (input.valueAsNumber + target) / 2, target].map(locate);
 }"""
+CENTRE = "(control) => control.scrollIntoView({ block: 'center', inline: 'center' })"
+SCROLL_TO_SPOT = """(input, [x, y]) => {
+  input.closest(".figure-area").scrollBy(x - innerWidth / 2, 0);
+  scrollBy(0, y - innerHeight / 2);
+}"""
 
 
 class Engine(Protocol):
@@ -196,6 +201,25 @@ class Player:
             await page.locator("#answers button").first.tap()
         await page.wait_for_selector("#lesson[data-stage=summary]")
         yield "summary"
+
+
+class Scroller(Player):
+    """Plays with a finger on a page that is larger than the screen."""
+
+    async def tap(self, button: Locator) -> None:
+        await button.evaluate(CENTRE)
+        await self.page.evaluate(TWO_FRAMES)
+        await super().tap(button)
+
+    async def drag(self, slider: Locator, value: int) -> None:
+        """Tap the value's place, since the slider may be longer than the screen."""
+        await wait_until_ready(self.page)
+        await slider.evaluate(CENTRE)
+        *_, spot = await slider.evaluate(FIND_STROKE, value)
+        await slider.evaluate(SCROLL_TO_SPOT, spot)
+        await self.page.evaluate(TWO_FRAMES)
+        *_, spot = await slider.evaluate(FIND_STROKE, value)
+        await swipe(self.page, spot)
 
 
 class Typist(Player):

@@ -9,6 +9,7 @@ from app.course.forms import is_plain_payment
 from app.course.public import FIGURE_KEYS
 from app.course.syllabus import list_exams
 from app.course.validation import parse_lesson
+from app.server.classroom.plans import SHIPPED_PLANS, parse_plan
 
 FIRST_EDITION = editions.FOLDER / "first"
 RELEASED = Path(__file__).parents[1] / "released/files/991971ae"
@@ -51,6 +52,12 @@ def choose_sample(lessons):
         sample.append(max(lessons, key=lambda lesson: len(list_kinds(lesson) & missing)))
         missing -= list_kinds(sample[-1])
     return sample
+
+
+def list_planned() -> list[str]:
+    """Return the names of the lessons in the shipped plans."""
+    plans = [parse_plan(path.read_text(encoding="utf-8")) for path in SHIPPED_PLANS.glob("*.toml")]
+    return sorted({part.lesson for plan in plans for part in plan.part if part.lesson})
 
 
 def sample_course():

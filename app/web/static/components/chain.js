@@ -7,6 +7,7 @@ const MAX_ROWS = 4;
 const MIN_COLUMNS = 3;
 const MAX_COLUMNS = 8;
 const COLUMN_PX = 60;
+const SMALL_COLUMN_PX = 40;
 const STATES = {
   final: "final",
   chain: "on this branch",
@@ -35,11 +36,11 @@ function assignRows(blocks) {
 }
 
 /**
- * Without `widthPx`, the blocks are small enough for any width.
+ * Without `widthPx`, the blocks are small, so that a phone has room for all columns unless its text is enlarged.
  * @param {{id: string, blocks: Block[], widthPx?: number, starred?: string[], hasNames?: boolean}} props
  */
 export function Chain({ id, blocks, widthPx, starred = [], hasNames = true }) {
-  const fitting = widthPx ? Math.floor(widthPx / COLUMN_PX) : MAX_COLUMNS;
+  const fitting = Math.floor(widthPx ? widthPx / COLUMN_PX : innerWidth / SMALL_COLUMN_PX);
   const columns = Math.min(MAX_COLUMNS, Math.max(MIN_COLUMNS, fitting));
   const lowest = Math.max(0, Math.max(...blocks.map((block) => block.height)) - columns + 1);
   const recent = blocks.filter((block) => block.height >= lowest);

@@ -43,7 +43,9 @@ function WebPage(state) {
   const onclick = () => {
     isResuming = true;
   };
-  const resume = visits.resume && h("a", { id: "back", href: `#${visits.resume}`, onclick }, "Go on where you stopped");
+  const hasOwnWork = ["who", "set"].includes(route.kind); // the link would seem to continue that
+  const canResume = visits.resume && !hasOwnWork;
+  const resume = canResume && h("a", { id: "back", href: `#${visits.resume}`, onclick }, "Go on where you stopped");
   const isHomework = route.kind === "who" || (route.kind === "set" && Boolean(route.student));
   const links = [
     h("a", { href: "#course" }, "Course"),
@@ -98,7 +100,9 @@ function moveFocus(state, before, focused) {
   const isReached = state.page.view?.stage === "reached" && before.page.view?.stage === "step";
   const isNewScreen = getScreen(state) !== getScreen(before);
   const hasFailed = Boolean(state.page.view?.step?.setback) && !before.page.view?.step?.setback;
-  if (isNewScreen || isReached || hasFailed) scrollTo(0, 0);
+  const isObjected = Boolean(state.page.view?.step?.objection) && !before.page.view?.step?.objection;
+  if (isNewScreen || isReached || hasFailed || isObjected) scrollTo(0, 0);
+  if (isNewScreen) document.querySelector(".figure-area")?.scrollTo(0, 0);
   if (isReached) (byId("continue") ?? byId("onward"))?.focus({ preventScroll: true });
   else if (isNewScreen) document.querySelector("h1")?.focus({ preventScroll: true });
   else if (hasFailed) (byId("retry") ?? byId("onward"))?.focus({ preventScroll: true });

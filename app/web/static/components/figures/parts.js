@@ -74,7 +74,10 @@ export function Slider(hands, id, props) {
   // Safari moves a range only by its thumb, so the pointer is followed around it.
   const onpointerdown = (event) => followPointer(event, control, move);
   // Chromium would take a quick drag for a fling, and spend the next tap on stopping it.
-  const ontouchmove = (event) => event.preventDefault();
+  const ontouchmove = (event) => {
+    const mayScroll = getComputedStyle(event.currentTarget).touchAction !== "none";
+    if (!mayScroll) event.preventDefault();
+  };
   return h(
     "div",
     {

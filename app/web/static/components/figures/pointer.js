@@ -19,7 +19,7 @@ function untilLifted({ pointerId }) {
  * @param {import("./model.js").Drag} control
  * @param {(value: number) => void} onMove
  */
-export function followPointer(start, { least, most, is_vertical: isVertical }, onMove) {
+export function followPointer(start, { value, least, most, is_vertical: isVertical }, onMove) {
   if (start.button !== 0) return;
   const scale = start.currentTarget.getBoundingClientRect();
   let last = Number.NaN; // the first touch counts even where the handle already is
@@ -32,7 +32,9 @@ export function followPointer(start, { least, most, is_vertical: isVertical }, o
   };
   start.preventDefault(); // or the mouse would take the focus away again
   start.currentTarget.querySelector("input").focus({ preventScroll: true, focusVisible: false });
-  addEventListener("pointermove", move, { signal: untilLifted(start) });
+  const lifted = untilLifted(start);
+  addEventListener("pointermove", move, { signal: lifted });
+  addEventListener("pointercancel", () => onMove(value), { signal: lifted, capture: true }); // it only scrolled
   move(start);
 }
 
