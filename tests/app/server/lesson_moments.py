@@ -1,4 +1,4 @@
-"""Leads a class without phones through a lesson, and stops wherever the wall shows something new."""
+"""Leads a class through a lesson by shows of hands, and stops wherever the wall shows something new."""
 
 from collections.abc import AsyncIterator
 
@@ -13,7 +13,12 @@ async def iter_moments(room: Class, name: str, *, errs: bool = True) -> AsyncIte
     yield "story"
     await room.press_next()
     lesson = room.progress.lesson
-    for number in range(1, len(lesson.step) + 1):
+    while not room.progress.is_done:
+        number = room.progress.number
+        if room.students and room.progress.is_personal:
+            yield f"step {number}, personal"
+            await room.press_next()  # goes on without them
+            continue
         async for moment in iter_step(room, number, errs=errs):
             yield f"step {number}, {moment}"
         await room.press_next()
@@ -32,6 +37,7 @@ async def iter_step(room: Class, number: int, *, errs: bool) -> AsyncIterator[st
         await count_hands(room, step.solution, 9)
         await count_hands(room, mistake, 15)
         yield "voted"
+        await show_votes(room)
         await room.send("POST", "/class/next", key=(await room.do("GET", "/class"))["next"]["key"])  # may be refused
         room.run()
         assert progress.setback or progress.objection
@@ -42,10 +48,17 @@ async def iter_step(room: Class, number: int, *, errs: bool) -> AsyncIterator[st
         await enter(room, step.solution)
         await count_hands(room, step.solution, 24)
     yield "entered"
+    await show_votes(room)
     await room.press_next()
     room.run()
     assert len(room.progress.reached) == number
     yield "done"
+
+
+async def show_votes(room: Class) -> None:
+    """In a class with phones, the votes are shown before they are played."""
+    if (await room.do("GET", "/class"))["next"]["label"] == "Show the votes":
+        await room.press_next()
 
 
 async def count_hands(room: Class, values: Values, count: int) -> None:

@@ -1,8 +1,12 @@
 """What the browser tests of the stage share: opening the projector, pressing “Next”, and checking legibility."""
 
+from urllib.parse import urlsplit
+
 import httpx2
 from playwright.async_api import Page, Route, expect
 
+from app.web.files import STATIC, build_page
+from tests.app.server.class_driver import Class
 from tests.browser.waiting import poll
 
 PROJECTOR = {"viewport": {"width": 1280, "height": 720}}
@@ -12,6 +16,8 @@ PATIENT = "AbortSignal.timeout = undefined"
 HURRY = "window.setTimeout = ((wait) => (act, ms) => wait(act, ms < 1000 ? ms : ms / 5))(window.setTimeout)"
 """Most steps wait for the page's next look at the class. With this, it looks five times as often. Guards keep their
 duration."""
+NO_POLLING = "window.setTimeout = () => 0"
+LOOK = "import('./web/class/api.js').then(({ refresh }) => refresh())"
 FIND_ILLEGIBLE = """(smallestPx) => {
   const problems = [];
   const texts = document.createTreeWalker(document.getElementById("screen"), NodeFilter.SHOW_TEXT);
@@ -48,6 +54,26 @@ def connect(url: str = "", token: str = "", **options: object) -> httpx2.AsyncCl
     headers = {"Authorization": f"Bearer {token}"} if token else {}
     limits = httpx2.Limits(max_keepalive_connections=0)
     return httpx2.AsyncClient(base_url=f"{url}/api/v1", headers=headers, limits=limits, timeout=None, **options)
+
+
+async def open_in_process(page: Page, room: Class, link: str) -> None:
+    """Open a page of a class whose clock is the test. It looks at the class only when it evaluates ``LOOK``."""
+
+    async def answer(route: Route) -> None:
+        request = route.request
+        path = urlsplit(request.url).path
+        if path.startswith("/api/v1/"):
+            token = request.headers["authorization"].removeprefix("Bearer ")
+            response = await room.send(request.method, path.removeprefix("/api/v1"), token)
+            await route.fulfill(status=response.status_code, body=response.content)
+        elif path == "/":
+            await route.fulfill(body=build_page("class", has_site=False), content_type="text/html")
+        else:
+            await route.fulfill(path=STATIC / path.removeprefix("/web/"))
+
+    await page.route("**/*", answer)
+    await page.add_init_script(f"{PATIENT}; {NO_POLLING}")
+    await page.goto(f"http://localhost{link}")
 
 
 async def lose_answer(route: Route) -> None:

@@ -2,37 +2,26 @@
 
 import os
 from collections.abc import AsyncIterator
-from pathlib import Path
-from urllib.parse import urlsplit
 
 import pytest
-from playwright.async_api import Page, Route
+from playwright.async_api import Page
 
 from app.course.catalogue import iter_lessons
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.server.classroom import plans
 from app.server.host import SessionHost
-from app.web.files import STATIC, build_page
 from chain.scenario import build
 from tests.app.server.class_driver import Class
 from tests.app.server.lesson_moments import iter_moments
-from tests.app.server.stage_pages import PATIENT, PROJECTOR
+from tests.app.server.stage_pages import LOOK, PROJECTOR, open_in_process
 from tests.browser.flaws import FIND_FLAWS
 from tests.conftest import page_fixture
+from tests.helpers.lesson_files import list_planned
 
 SMALLEST_PX = 20
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
-PLANNED = {
-    part.lesson
-    for path in (Path(plans.__file__).parent / "shipped_plans").glob("*.toml")
-    for part in plans.parse_plan(path.read_text(encoding="utf-8")).part
-    if part.lesson
-}
 OTHER_KINDS = {"chart": "loan", "code": "script", "flows": "coins", "network": "gossip", "queue": "fees"}
 """For each kind of figure that no plan has, a lesson that begins with it."""
-NO_POLLING = "window.setTimeout = () => 0"
-LOOK = "import('./web/class/api.js').then(({ refresh }) => refresh())"
 
 
 class Walls:
@@ -46,22 +35,8 @@ class Walls:
     async def open(self) -> None:
         link = (await self.room.do("GET", "/class"))["screen"]
         for page, path in (self.projector, link), (self.one_screen, f"/#token={self.room.teacher}"):
-            await page.route("**/*", self._serve)
-            await page.add_init_script(f"{PATIENT}; {NO_POLLING}")
-            await page.goto(f"http://localhost{path}")
+            await open_in_process(page, self.room, path)
         await self.one_screen.get_by_role("button", name="Present on this screen").press("Enter")
-
-    async def _serve(self, route: Route) -> None:
-        request = route.request
-        path = urlsplit(request.url).path
-        if path.startswith("/api/v1/"):
-            token = request.headers["authorization"].removeprefix("Bearer ")
-            response = await self.room.send(request.method, path.removeprefix("/api/v1"), token)
-            await route.fulfill(status=response.status_code, body=response.content)
-        elif path == "/":
-            await route.fulfill(body=build_page("class", has_site=False), content_type="text/html")
-        else:
-            await route.fulfill(path=STATIC / path.removeprefix("/web/"))
 
     async def find_flaws(self, moment: str) -> list[str]:
         flaws = []
@@ -86,7 +61,7 @@ async def walls(saves, access, open_page) -> AsyncIterator[Walls]:
 
 async def test_the_plans_lessons_and_every_kind_of_figure_are_legible(walls: Walls) -> None:
     flaws = []
-    for name in sorted(PLANNED):
+    for name in list_planned():
         async for moment in iter_moments(walls.room, name, errs=False):
             if moment.endswith(("story", "entered")):
                 flaws += await walls.find_flaws(f"{name}, {moment}")

@@ -13,7 +13,7 @@ import { OneScreenPage } from "./one-screen.js";
 import { followThumb } from "./phone/thumb.js";
 import { drawSteadily } from "./places.js";
 import { ProjectorPage } from "./projector.js";
-import { chooseOwnScene, PupilPage } from "./pupil.js";
+import { PupilPage, scrollToNews } from "./pupil.js";
 import { OwnCode, SlipsPage } from "./rejoining.js";
 import { fitTexts } from "./scenes/fit.js";
 import { getRole, store } from "./state.js";
@@ -93,7 +93,7 @@ function draw(state, before) {
     byId("conductor")?.scrollIntoView({ block: "nearest" }); // the form is far below
   }
   const isPhone = getRole() === "participant" && state.seen && before.seen;
-  if (isPhone && chooseOwnScene(state.seen) !== chooseOwnScene(before.seen)) scrollTo(0, 0);
+  if (isPhone) scrollToNews(state.seen, before.seen);
   const isHomeless = message && message.near !== TOP && !byId("problem"); // its control has gone
   if (isHomeless) store.update({ message: message.isGood ? null : { ...message, near: TOP } });
 }

@@ -12,6 +12,7 @@ import { Purse } from "./phone/purse.js";
 import { OwnQuestion } from "./phone/question.js";
 import { OwnThief } from "./phone/thief.js";
 import { ThumbGuard } from "./phone/thumb.js";
+import { Announcement, findTopic, scrollToTopic } from "./phone/topic.js";
 import { LookUp, OwnLobby } from "./phone/waiting.js";
 import { OwnWarGame } from "./phone/war-game.js";
 import { OwnCode } from "./rejoining.js";
@@ -36,7 +37,7 @@ const EXCLUSIVE = ["question", "lesson", "bait", "podium"];
 /** Five columns leave room for names on the projector. */
 const SHOWN_CHAIN_PX = 300;
 
-export function chooseOwnScene({ stage: { scene }, has_plan: hasPlan, lesson_words: lesson }) {
+function chooseOwnScene({ stage: { scene }, has_plan: hasPlan, lesson_words: lesson }) {
   if (scene === "thief" && lesson) return "lesson";
   return hasPlan || EXCLUSIVE.includes(scene) ? scene : "free";
 }
@@ -56,10 +57,19 @@ export function PupilPage(state) {
       Action("leave", "Leave the class", () => leave(me.name)),
     ),
     h("p", { id: "notice", role: "status" }, notice),
+    Announcement(findTopic(me, scene)),
     (SCENES[scene] ?? LookUp)(state),
     ["lobby", "free"].includes(scene) && OwnCode(state, "Your code to rejoin"),
     ThumbGuard(state),
   );
+}
+
+/** Call this after drawing. Reading begins anew with each scene, question and step. */
+export function scrollToNews(me, before) {
+  const scene = chooseOwnScene(me);
+  const sceneBefore = chooseOwnScene(before);
+  const topic = findTopic(me, scene);
+  if (scene !== sceneBefore || topic?.key !== findTopic(before, sceneBefore)?.key) scrollToTopic(topic);
 }
 
 /** A student's page on the projector, without its controls. */
