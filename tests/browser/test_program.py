@@ -272,7 +272,8 @@ async def test_a_phone_visitor_shares_a_picture_keeps_coins_and_takes_a_lesson(
     await phone.goto(f"{site}#set=exam-short-path&student=Ana")
     await expect(phone.get_by_role("link", name="Start: ")).to_be_visible()
     await expect(phone.get_by_role("link", name="Go on where you stopped")).to_have_count(0)  # it isn't the homework
-    await phone.get_by_role("link", name="chainroom").tap()
+    await phone.goto("about:blank")
+    await phone.goto(site)
     await phone.get_by_role("link", name="Go on where you stopped").tap()
     await see(phone, "Network · lag n07 30s")
     await phone.get_by_title("Back to the page").tap()
