@@ -123,7 +123,10 @@ def start_hostile(gas: int) -> Simulation:
     return simulation
 
 
-def test_a_session_stays_responsive_while_a_block_is_executed() -> None:
+def test_a_session_stays_responsive_while_a_block_is_executed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """With turns of zero length, their number doesn't depend on the machine's speed."""
+    go_on = Job.go_on
+    monkeypatch.setattr(Job, "go_on", lambda job, _seconds: go_on(job, 0))
     gas = 3 * HEAVY_GAS
     session = Session(start_hostile(gas), speed=1)
     other = start_hostile(gas)
@@ -139,7 +142,7 @@ def test_a_session_stays_responsive_while_a_block_is_executed() -> None:
                 session.submit(Heal())
         elif session.now_us > 150 * SECOND:
             break
-    assert busy > 3
+    assert busy > 30
     other.run_until(session.now_us)
     assert session.simulation.compute_digest() == other.compute_digest()
     used = [
