@@ -24,8 +24,9 @@ async def test_every_route_with_a_body_checks_it(ask, monkeypatch, value):
     paths = (await teacher.get("/openapi.json")).json()["paths"]
     routes = [(method, path) for path in paths for method in paths[path] if "requestBody" in paths[path][method]]
     assert routes
+    body = json.dumps({"values": value, "id": "1"})  # some orders read their body only if it names a target
     for method, path in routes:
         url = re.sub(r"\{.*?\}", "1", path.removeprefix("/api/v1"))
-        problem = (await teacher.request(method, url, content=json.dumps({"values": value}))).json()
+        problem = (await teacher.request(method, url, content=body)).json()
         assert (problem["status"], problem["field"]) == (422, "values"), path
         assert "incomplete character" in problem["detail"], path
