@@ -93,6 +93,7 @@ async def test_a_new_question_is_scrolled_to_and_announced_without_its_countdown
     await page.add_init_script(HURRY)
     await join(page, served.url, served.code, "Ana")
     announcement = await page.wait_for_selector("#announcement[aria-live]", state="attached")
+    await page.locator("#leave").focus()
     async with connect(served.url, served.teacher.rpartition("=")[2]) as api:
         for ask in ("Who checks a payment?", "Who can undo it?"):
             await page.evaluate(TO_THE_END)
@@ -100,6 +101,7 @@ async def test_a_new_question_is_scrolled_to_and_announced_without_its_countdown
             await expect(page.get_by_role("heading", name=ask)).to_be_in_viewport(ratio=1)
             await expect(page.get_by_role("timer")).to_be_visible()
             assert await announcement.text_content() == ask
+            await expect(page.locator("#leave")).to_be_focused()
 
 
 async def test_the_bar_leaves_the_field_free_in_a_low_window(student: Student) -> None:

@@ -43,8 +43,8 @@ def test_the_source_compiles_to_the_committed_artifact() -> None:
         ("x: uint256\n@external\ndef f() -> uint256:\n    return self.y\n", 4, 11, "'y' has not been declared"),
         ("def f(:\n", 2, 0, "EOF"),
         ("a: uint256\na: uint256\na: uint256\n", 1, 0, "already exists"),
-        ("from . import secret\n", 1, 0, "ModuleNotFound: secret"),
-        ("import os\n", 1, 0, "ModuleNotFound: os"),
+        ("from . import secret\n", 1, 0, "can't import “secret”"),
+        ("import os\n", 1, 0, "can't import “os”"),
         ("x: constant(uint256) = " + "(" * 3000 + "1" + ")" * 3000, 1, 223, "nested"),
     ],
 )
