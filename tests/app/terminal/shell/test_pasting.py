@@ -25,7 +25,7 @@ RIGHT = 2
 WAYS_TO_FORMS = {
     "Send": ["s"],
     "the fee ladder": ["4", "v", "v", "v"],
-    "Lab": ["6", "c"],
+    "Lab": ["6", "c", "x"],  # stopped, as the progress of a comparison would change the screen
     "Find": ["slash"],
     "the menu": ["M"],
     "Bookmark": in_menu("Bookmark"),
@@ -55,6 +55,8 @@ async def test_a_returning_click_reaches_the_fields_of_pages(tmp_path):
         for name, keys in WAYS_TO_FORMS.items():
             await player.press(*keys)
             await player.until(lambda: any(field.region for field in player.app.screen.query("Input, TextArea")), name)
+            player.app.show()  # or the next frame would update the key line in the middle of the check
+            await player.pause()
             assert await check_returning_clicks(player.pilot), name
             player.app.action_go("wallet")
             await player.pause()
