@@ -7,7 +7,7 @@ from urllib.parse import unquote
 
 import segno
 from fastapi import Body, Depends, HTTPException
-from pydantic import BaseModel, Field
+from pydantic import BaseModel, BeforeValidator, Field
 from starlette.requests import HTTPConnection
 
 from app.base.formatting import format_coins
@@ -39,7 +39,9 @@ Short = Annotated[str, Body(min_length=1, max_length=120)]
 Entries = Annotated[dict[str, Annotated[str, Field(max_length=120)]], Body(embed=True)]
 """What was entered in the form of a lesson's step."""
 TargetId = Annotated[
-    str, Body(embed=True, alias="id", max_length=120, description="The `id` of what you mean. Nothing else is changed.")
+    str,
+    Body(embed=True, alias="id", max_length=120, description="The `id` of what you mean. Nothing else is changed."),
+    BeforeValidator(lambda given: given if isinstance(given, str) else ""),  # up to 0.13.0, any `id` was ignored
 ]
 
 

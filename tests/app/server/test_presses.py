@@ -198,3 +198,10 @@ async def test_an_order_without_a_target_ignores_its_body_as_it_always_has(page:
     headers = {"Authorization": f"Bearer {page.room.teacher}", "Content-Type": kind}
     response = await page.room.client.request("DELETE", "/class/question", content=body, headers=headers)
     assert response.status_code == 200
+
+
+@pytest.mark.parametrize("given", [1, None, {"node": 1}])
+async def test_an_id_that_is_no_text_is_ignored_as_it_always_was(page: Presser, given: object) -> None:
+    node = (await page.room.do("GET", "/class"))["participants"][1]["node"]
+    await page.room.do("PATCH", f"/class/participants/{node}", name="Benno", id=given)
+    assert page.room.room.roster.get(node).name == "Benno"
