@@ -206,6 +206,22 @@ async def test_vote_names_no_stale_value_and_takes_the_tap(school: School, phone
     await expect(phone.locator(".own-vote")).to_have_text("Your vote: 90 %")
 
 
+async def test_a_vote_on_a_figure_can_be_changed_while_it_is_on_its_way(school: School, phone) -> None:
+    await school.api.put("/class/lesson", json={"name": "power"})
+    await school.api.post("/class/next", json={"key": (await school.api.get("/class")).json()["next"]["key"]})
+    await school.enter(phone)
+    await stop_clock(phone)
+    await phone.evaluate(LOOK)
+    held = school.link.plan("hold", "/me/gesture")
+    for key in "End", "Home":
+        await phone.locator("#board input[type=range]").press(key)
+        await phone.get_by_role("button", name="Vote", exact=True).press("Enter")
+    await expect(phone.locator(".own-vote")).to_have_text("Sending your vote…")
+    await held.release()
+    await phone.clock.resume()
+    await expect(phone.locator(".own-vote")).to_have_text("Your vote: 10 %")
+
+
 async def test_a_late_reveal_spares_the_next_question_and_says_so(school: School, desktop) -> None:
     await school.api.put("/class/question", json=QUESTION)
     await school.teach(desktop)

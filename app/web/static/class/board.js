@@ -1,6 +1,6 @@
 // A lesson's step on its figures: students vote on their own copies, and the projector shows the teacher's.
 import { h } from "../components/dom.js";
-import { anticipate, enqueue } from "../components/figures/gestures.js";
+import { anticipate, enqueue, isCommitting } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
 import { Setback } from "../components/lesson.js";
 import { refresh, request, showProblem, TOP } from "./api.js";
@@ -19,9 +19,11 @@ export const flushGestures = () => sending;
 
 export function touch(/** @type {string} */ id, value = "") {
   const { gestures, seen } = store.state;
+  const isTeacher = getRole() === "teacher";
+  if (isTeacher && isCommitting(gestures)) return;
   store.update({ gestures: enqueue(gestures, seen.board.figures, id, value), message: null });
   if (gestures.length > 0) return;
-  sending = getRole() === "teacher" ? sendGestures(TEACHER, seen.board) : sendGestures(STUDENT, seen.vote);
+  sending = isTeacher ? sendGestures(TEACHER, seen.board) : sendGestures(STUDENT, seen.vote);
 }
 
 async function sendGestures({ path, gapMs }, { number }) {
@@ -34,6 +36,7 @@ async function sendGestures({ path, gapMs }, { number }) {
       const { seen } = store.state;
       if (seen && seen.board?.number === step) store.update({ seen: { ...seen, board } }); // else the class has gone on
       if (!commits) await gap;
+      else if (path === STUDENT.path) await refresh(); // “Sending” stays until the page can name the vote
       store.update({ gestures: store.state.gestures.slice(1) });
     }
   } catch (error) {

@@ -1,5 +1,5 @@
 // Starts Python in a worker, makes it run what the route asks for, and puts what it reports into the state.
-import { COMMIT, enqueue } from "../components/figures/gestures.js";
+import { COMMIT, enqueue, isCommitting } from "../components/figures/gestures.js";
 import { revealMessage } from "../components/form.js";
 import { Run } from "../components/life-cycle.js";
 import { createWorker } from "./create-worker.js";
@@ -44,6 +44,7 @@ export function act(near, action, values = {}) {
 export function touch(/** @type {string} */ id, value = "") {
   run.send(() => {
     const { gestures, page } = store.state;
+    if (isCommitting(gestures)) return;
     store.update({ gestures: enqueue(gestures, page.view.step.figures, id, value) });
     if (gestures.length === 0) sendGesture();
   });

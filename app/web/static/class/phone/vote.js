@@ -1,6 +1,6 @@
 // A student's vote on a step of a lesson: on its figures, or else on its form.
 import { classes, h } from "../../components/dom.js";
-import { anticipate, COMMIT } from "../../components/figures/gestures.js";
+import { anticipate, COMMIT, isCommitting } from "../../components/figures/gestures.js";
 import { FigureBar, Figures } from "../../components/figures/index.js";
 import { StepButton } from "../../components/lesson.js";
 import { AGAIN, act, request } from "../api.js";
@@ -20,7 +20,7 @@ export function OwnBoard({ seen: { board, vote }, gestures }) {
     Words(board),
     Figures({ figures, onTouch: isOpen ? touch : undefined, isBusy: !isOpen }),
     isOpen && FigureBar({ figures, onTouch: touch, button, onCommit: () => touch(COMMIT) }),
-    vote && OwnBallot(vote),
+    vote && OwnBallot(vote, isCommitting(gestures)),
   );
 }
 
@@ -33,12 +33,17 @@ export function BallotForm(state) {
   return h("div", { id: "decision", key: vote.number }, !vote.is_shown && StepButton(props), OwnBallot(vote));
 }
 
-function OwnBallot({ own, result, is_shown: isShown }) {
-  const missing = isShown ? "You did not vote." : "You have not voted yet.";
+function describeBallot({ own, is_shown: isShown }) {
+  if (own) return `Your vote: ${own}`;
+  return isShown ? "You did not vote." : "You have not voted yet.";
+}
+
+function OwnBallot(vote, isSending = false) {
+  const text = isSending ? "Sending your vote…" : describeBallot(vote);
   return h(
     "div",
     { id: "ballot", role: "status" },
-    h("p", { id: "result" }, result),
-    h("p", { class: classes("own-vote", own && "is-cast") }, own ? `Your vote: ${own}` : missing),
+    h("p", { id: "result" }, vote.result),
+    h("p", { class: classes("own-vote", vote.own && !isSending && "is-cast") }, text),
   );
 }

@@ -6,15 +6,16 @@
 /** The id of the button that commits, as `Figure.focus` has it. */
 export const COMMIT = "commit";
 
+/** Whether a commit is on its way. Unless it is a vote, a later gesture would be for a figure that is gone by then. */
+export const isCommitting = (/** @type {Gesture[]} */ queue) => queue.some((gesture) => gesture.commits);
+
 /**
  * Return the queue with another gesture. One that lasts takes the place of its own earlier value, if that still waits.
- * Nothing follows a commit: it would be meant for a figure that is gone by then.
  * @param {Gesture[]} queue
  * @param {Figure[]} figures
  * @returns {Gesture[]}
  */
 export function enqueue(queue, figures, /** @type {string} */ id, value = "") {
-  if (queue.at(-1)?.commits) return queue;
   const control = figures.flatMap((figure) => figure.controls).find((control) => control.id === id);
   const pick = control?.gesture === "pick" ? control : null;
   const isReplaced = queue.length > 1 && queue.at(-1)?.id === id && (!pick || pick.repeats);
