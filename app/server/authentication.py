@@ -131,10 +131,12 @@ def count_request(connection: HTTPConnection, grant: Grant) -> None:
 def allow(role: Role) -> Callable[[Grant], Coroutine[Any, Any, Grant]]:
     """Return a dependency that allows a role and those above it."""
 
-    async def check(grant: Annotated[Grant, Depends(find_grant)]) -> Grant:
-        if ROLES.index(grant.role) < ROLES.index(role):
-            raise HTTPException(403, f"This needs the role {role}, but the token has the role {grant.role}.")
-        return grant
+    async def check(grant: Annotated[Grant, Depends(find_grant)], connection: HTTPConnection) -> Grant:
+        if ROLES.index(grant.role) >= ROLES.index(role):
+            return grant
+        if grant != read_token(connection):
+            raise HTTPException(403, "You are no longer in the class, so nothing was done.")
+        raise HTTPException(403, f"This needs the role {role}, but the token has the role {grant.role}.")
 
     return check
 

@@ -180,6 +180,15 @@ async def test_an_order_for_what_is_over_leaves_its_equal_successor_alone(page: 
         await room.do(method, path, token, **body, id=ids[1])
 
 
+async def test_a_payment_that_arrives_after_leaving_is_refused_in_plain_words(page: Presser) -> None:
+    ana = page.room.students[0]
+    key = await page.make_key()
+    await page.room.do("DELETE", "/class/me", ana)
+    response = await page.send(key, *PAY, ana, **PAYMENT)
+    assert response.status_code == 403
+    assert response.json()["detail"] == "You are no longer in the class, so nothing was done."
+
+
 async def test_an_order_for_a_student_spares_the_next_one_on_that_node(page: Presser) -> None:
     room = page.room
     ben = (await room.do("GET", "/class"))["participants"][1]
