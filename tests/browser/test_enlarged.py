@@ -47,6 +47,19 @@ async def test_a_long_task_hides_in_no_box(open_page, tmp_path: Path, width: int
     assert await find_obstacles(page, "start") == []
 
 
+@pytest.mark.parametrize("height", [540, 560, 575])
+async def test_six_blocks_leave_the_question_clear_on_a_short_phone(open_page, tmp_path: Path, height: int) -> None:
+    page = await open_page(ENLARGED | {"viewport": {"width": 360, "height": height}})
+    await Bridge(page, tmp_path).open("exam-short-path-race")
+    await wait_until_ready(page)
+    edges = []
+    for selector in "#task", ".blocks-slot:first-child", ".blocks-slot:last-child", ".figure-caption":
+        box = await page.locator(selector).bounding_box()
+        edges += [box["y"], box["y"] + box["height"]]
+    assert edges == sorted(edges)
+    assert await find_obstacles(page, "start") == []
+
+
 async def test_a_swipe_across_a_slider_scrolls_and_keeps_its_value(open_page, tmp_path: Path) -> None:
     get_own().mkdir(parents=True)
     (get_own() / "sample.toml").write_text(FIGURE_LESSON, encoding="utf-8")
