@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.course.gestures import build_moment, touch
+from app.course.gestures import build_moment, commit, touch
 from app.course.payment_goal import find_payment
 from app.run.attacks.race import MAX_COLUMNS, Race, build_race_figure
 from app.terminal.figures import blocks
@@ -45,6 +45,17 @@ def test_a_payment_has_its_confirmations_exactly_when_the_goal_is_reached(action
         notes.append(figure.banner.note)
     assert (notes[0], notes[-1]) == ("waiting for a block", "3 confirmations")
     assert "3 confirmations" in read(draw(blocks, figure))
+
+
+def test_a_payment_is_shown_from_the_instant_at_which_it_is_signed():
+    step = """
+    figure = { is = "blocks", of = "payment" }
+    do = ["0s pay 5 to Omar"]
+    goal = { is = "payment" }
+    """
+    run = begin(step, QUICK)
+    commit(run)
+    assert get_figure(run).banner.note == "waiting for a block"
 
 
 def test_the_break_travels_along_the_chain_as_blocks_are_mined_again():

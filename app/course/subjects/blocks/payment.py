@@ -41,7 +41,8 @@ class Subject(BaseSubject, frozen=True):
         )
 
     def _find_payment(self, moment: Moment, views: TransactionViews) -> TransactionView | None:
-        sent = [*map(views.get, iter_sent(moment.world, TimeUs(0), views.at_us, is_gift=self.faucet))]
+        end_us = TimeUs(views.at_us + 1)  # the clock may have stood still since the payment was signed
+        sent = [*map(views.get, iter_sent(moment.world, TimeUs(0), end_us, is_gift=self.faucet))]
         if moment.phase == "done" and moment.step.goal["is"] == "payment":  # an earlier one may have reached the goal
             sent.sort(key=lambda payment: payment.confirmations < self.blocks)
         return next(iter(sent), None)
