@@ -35,8 +35,9 @@ async function sendGestures({ path, gapMs }, { number }) {
       const board = await request("POST", path, { number, control: id, value });
       const { seen } = store.state;
       if (seen && seen.board?.number === step) store.update({ seen: { ...seen, board } }); // else the class has gone on
+      const isLastVote = commits && path === STUDENT.path && store.state.gestures.length === 1;
+      if (isLastVote) await refresh(); // “Sending” stays until the page can name the vote
       if (!commits) await gap;
-      else if (path === STUDENT.path) await refresh(); // “Sending” stays until the page can name the vote
       store.update({ gestures: store.state.gestures.slice(1) });
     }
   } catch (error) {
