@@ -1,8 +1,10 @@
 """A seeded user who works in one home, and checks the laws after each step."""
 
+import asyncio
 import random
 import shutil
 from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import AsyncExitStack, suppress
 from itertools import count
 
@@ -16,6 +18,12 @@ from tests.helpers.wallet_player import PASSWORD
 from tests.helpers.week import laws
 from tests.helpers.week.acts import ACTS, IN_VAIN
 from tests.helpers.week.diary import PAYEE, Diary, get_caption, list_shown_payments
+
+
+def _install_threads():
+    threads = ThreadPoolExecutor()
+    asyncio.get_running_loop().set_default_executor(threads)
+    return threads
 
 
 class User:
@@ -33,6 +41,7 @@ class User:
         self.server = None
         """The desk of ``serve --class``."""
         self.performed = Counter()
+        self._threads = _install_threads()
 
     # What is open
 
@@ -129,9 +138,16 @@ class User:
             shutil.copytree(self.saves.directory, after_kill, ignore=shutil.ignore_patterns("*.lock", "*.tmp"))
         await leave()
         if is_killed:
+            await self._end_threads()
             shutil.rmtree(self.saves.directory)
             after_kill.rename(self.saves.directory)
         self.diary.killed = runs if is_killed else []
+
+    async def _end_threads(self):
+        """A real kill ends a program's threads. Here, that of a cancelled worker would go on using the saves."""
+        threads = self._threads
+        self._threads = _install_threads()
+        await asyncio.to_thread(threads.shutdown)
 
     # The week
 
