@@ -482,7 +482,8 @@ def lock_file(path: Path) -> Any:
     """Return the lock of a file, such as a journal. Raises StorageBusy, StorageError."""
     from filelock import FileLock, Timeout
 
-    lock = FileLock(f"{path}.lock", timeout=0, mode=FILE_MODE)
+    # One thread writes a journal, and another closes it.
+    lock = FileLock(f"{path}.lock", timeout=0, mode=FILE_MODE, thread_local=False)
     with explain_errors(path, "cannot be locked: %s", is_writing=True):
         try:
             lock.acquire()

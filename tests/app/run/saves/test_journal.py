@@ -6,13 +6,14 @@ import os
 import sys
 from collections import deque
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
 import pytest
 
 from app.base.storage.saves import Saves
-from app.run.saves.journal import Journal, take_abandoned
+from app.run.saves.journal import Journal, is_locked, take_abandoned
 from app.run.saves.last_run import build_document, keep_run
 from app.run.saves.starting import read_scheduled, read_shipped_scenario
 from app.run.session import Session
@@ -224,3 +225,14 @@ def test_keeps_a_journal_whose_scenario_is_lost(tmp_path: Path, session: Session
     document, message = take_damaged(path, {1: lambda _: b"lost\n"})
     assert not document
     assert "line 1 of 6 is damaged, so" in message
+
+
+def test_closing_releases_a_lock_that_another_thread_took(session: Session, tmp_path: Path) -> None:
+    journal = Journal(tmp_path)
+    with ThreadPoolExecutor(1) as threads:
+        threads.submit(advance, session, journal, 1).result()
+    [lock] = tmp_path.glob("*.lock")
+    (tmp_path / "same.lock").hardlink_to(lock)  # closing deletes the first name, whether or not it lets go
+    assert is_locked(tmp_path / "same")
+    journal.close()
+    assert not is_locked(tmp_path / "same")
