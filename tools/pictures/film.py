@@ -146,9 +146,12 @@ def draw_inks(inks: list[Ink]) -> str:
 def build_keyframes(shown: tuple[int, ...], frames: int) -> str:
     """Return the steps of a group that is shown in these frames."""
     visible = set(shown)
-    changes = (frame for frame in range(frames) if not frame or (frame in visible) != (frame - 1 in visible))
-    steps = "".join(f"{100 * frame / frames:.4g}%{{opacity:{frame in visible:d}}}" for frame in changes)
-    return f"{steps}to{{opacity:{frames - 1 in visible:d}}}"
+    moments_of = defaultdict[bool, list[str]](list)
+    for frame in range(frames):
+        if not frame or (frame in visible) != (frame - 1 in visible):
+            moments_of[frame in visible].append(f"{100 * frame / frames:.4g}%")
+    moments_of[frames - 1 in visible].append("to")
+    return "".join(f"{','.join(moments)}{{opacity:{is_shown:d}}}" for is_shown, moments in moments_of.items())
 
 
 def build_animation(groups: list[tuple[int, ...]], frames: int) -> str:
