@@ -128,7 +128,7 @@ def count_request(connection: HTTPConnection, grant: Grant) -> None:
         )
 
 
-def allow(role: Role) -> Callable[[Grant], Coroutine[Any, Any, Grant]]:
+def allow(role: Role) -> Callable[[Grant, HTTPConnection], Coroutine[Any, Any, Grant]]:
     """Return a dependency that allows a role and those above it."""
 
     async def check(grant: Annotated[Grant, Depends(find_grant)], connection: HTTPConnection) -> Grant:
