@@ -18,8 +18,8 @@ LEGACY: Final = (
     *("cp874", "gb18030", "big5hkscs", "cp932", "cp949", "mac-roman", "cp850"),
 )
 """Encodings of older school software. The desk offers the same ones (site/desk.js)."""
-GUESSED: Final = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-32", *LEGACY)
-"""Given more, chardet takes “rent +MAY” for UTF-7, and a short list with a stray NUL for UTF-16 without a mark."""
+GUESSED: Final = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", *LEGACY)
+"""Given more, chardet takes “rent +MAY” for UTF-7."""
 SAVE_AS_UTF_8: Final = "save it as UTF-8 (in a spreadsheet, “CSV UTF-8”), and use that file"
 """The way on where no encoding can be chosen."""
 MAX_EXAMPLES: Final = 3
@@ -84,8 +84,8 @@ def is_unicode(encoding: str) -> bool:
 def guess_encoding(data: bytes) -> str:
     """Return chardet's answer.
 
-    It has none for what looks binary, which includes UTF-16 without a mark, and a list that begins with “OTTO”, as
-    fonts do. These are read like all other texts.
+    It has none for what looks binary, which includes a few letters of UTF-16 without a mark, and a list that ends in
+    several NULs. These are read like all other texts.
     """
     import chardet  # slow import, and a download in a browser tab
 

@@ -21,6 +21,14 @@ def test_reads_a_short_list_in_unicode(text: str, encoding: str) -> None:
     assert source.encode(text) == text.encode(encoding)
 
 
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
+@pytest.mark.parametrize("text", ["Łukasz Nowak\nAna Ruiz\n", "Иван Петров\r\n", "王伟\n李娜", "Zoë"])
+def test_reads_utf_16_without_a_mark_whatever_it_begins_with(text: str, encoding: str) -> None:
+    source = decode_list(text.encode(encoding), "list.csv")
+    assert source.text == text
+    assert source.encode(text) == text.encode(encoding)
+
+
 @pytest.mark.parametrize("encoding", ["utf-8", "cp1252"])
 def test_sees_a_late_accent(encoding: str) -> None:
     text = "Ana Ruiz\n" * 40_000 + "José Ruiz\n"
