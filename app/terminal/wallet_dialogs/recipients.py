@@ -5,7 +5,7 @@ name of a deployed contract.
 """
 
 import unicodedata
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
 from difflib import get_close_matches
@@ -40,7 +40,10 @@ class Recipient(NamedTuple):
 
 
 def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount) -> tuple[Recipient, ...]:
-    """Return recipients that can be paid by name, participants first."""
+    """Return recipients that can be paid by name, participants first.
+
+    A name that the user has given to several addresses means none of them, as on the command line.
+    """
     wallets = app.wallets
     mine = [Recipient(contact.label, "address book", contact.address) for contact in wallets.contacts]
     mine += [Recipient(other.label, get_kind(other), other.address) for other in wallets.accounts if other != account]
@@ -50,13 +53,15 @@ def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount
         for address, holder in holders.search("", 200)
         if holder.kind in ("participant", "person") and address not in known
     ]
+    address_counts = Counter(name for name, _ in {(recipient.name, recipient.address) for recipient in mine})
+    shared = {name for name, count in address_counts.items() if count > 1}
     found = dict[str, Recipient]()
-    taken = set[str]()
+    taken = {name.casefold() for name in shared}
     taken_by_others = set[str]()
     for recipient in sorted((*mine, *people), key=lambda other: other.address not in holders.participants):
         name = recipient.name
         is_own = recipient.address in known  # only the user's own labels may differ just in their capitals
-        if name in found or name.casefold() in (taken_by_others if is_own else taken):
+        if name in found or name in shared or name.casefold() in (taken_by_others if is_own else taken):
             name = f"{name} ({holders.shorten(recipient.address)})"
         found[name] = recipient._replace(name=name)
         taken.add(name.casefold())
@@ -174,9 +179,8 @@ class Recipients:
             near = [other.name for other in self.listed if fold_name(other.name).startswith(fold_name(text))]
             if len(near) > 1:
                 choices = ", ".join(near[:3]) + (" …" if len(near) > 3 else ".")
-                raise ChainroomError(
-                    f"'{clean(text, 20)}' matches {len(near)} names: {choices} Press {key} for a list."
-                )
+                advice = f"Press {key} to choose"  # first, since a narrow form cuts the end
+                raise ChainroomError(f"'{clean(text, 20)}' matches {len(near)} names. {advice}: {choices}")
             if not near:
                 near = [names[match] for match in get_close_matches(text.casefold(), names)]
                 with suggesting_first(near):
@@ -226,6 +230,6 @@ class Recipients:
         begun = [recipient for recipient in self.listed if fold_name(recipient.name).startswith(text)]
         begun = [recipient for recipient in begun if not recipient.wallet] or begun  # other wallets come last
         # nobody means "Ana (simulated)"
-        names = [recipient.name for recipient in begun if recipient.wallet or not recipient.name.endswith(")")]
+        names = [recipient.name for recipient in begun if recipient.kind != "person" or recipient.name[-1] != ")"]
         names = [name for name in names if fold_name(name) == text] or names
         return names[0] if len(names) == 1 else None

@@ -81,6 +81,29 @@ async def test_the_send_form_takes_what_it_suggests(home):
         await player.see("matches 2 names")
 
 
+@pytest.mark.parametrize("name", ["Savings", "Omar"])
+async def test_a_name_that_an_account_and_a_contact_share_means_neither(home, name):
+    async with play_with_coins(home, (120, 36)) as player:
+        wallets = player.app.wallets
+        await player.press("W")
+        await player.type(name)
+        await player.press("enter")
+        await player.home_again()
+        savings = wallets.account
+        assert savings.label == name
+        wallets.address_book.add(name, FIRST)
+        wallets.address_book.add(f"{name} club", SECOND)
+        form = player.wallet.form
+        await player.press("[", "s", *name, "tab", "3", "enter")
+        await player.see(f"'{name}' matches", "to choose")
+        assert player.app.screen is player.app.home
+        assert form.to_field.value == name
+        for kind, address in ("own account", savings.address), ("address book", decode_address(FIRST)):
+            listed = next(other for other in form.recipients.listed if other.kind == kind and "(" in other.name)
+            form.fill(listed.name, "3")
+            assert form.read()[0].payment.recipient == address
+
+
 async def test_a_scheduled_payment_names_the_wallet_that_it_waits_for(home):
     async with play_with_coins(home) as player:
         wallets = player.app.wallets

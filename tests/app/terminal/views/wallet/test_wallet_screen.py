@@ -781,7 +781,7 @@ async def test_an_ambiguous_name_prefix_is_not_completed(home: Path) -> None:
             player.app.submit(TakeNode(node, name, Address(bytes([node]) * 20)))
         await player.until(lambda: player.wallet.form.recipients.find("Max K") is not None)
         await player.press("s", *"Max", "enter")
-        await player.see("'Max' matches 2 names: Max B, Max K.")
+        await player.see("'Max' matches 2 names. Press ↓ to choose: Max B, Max")
         assert player.wallet.form.to_field.value == "Max"
 
 
