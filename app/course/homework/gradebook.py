@@ -245,3 +245,9 @@ class _Gradebook:
             yield f"So that {self._platform.name} changes nothing else, the file leaves out {named}"
         if count > 1:
             yield f"The columns have different students, so there are {count} files. Import each of them"
+        for filled in self._filled:
+            if filled.is_count and self._platform.grade:
+                yield (
+                    f"A worksheet's upload takes only the grade. To import “{filled.heading}”, upload its file in the "
+                    "gradebook's import, identify users by email address, and map that column"
+                )

@@ -1,5 +1,6 @@
 """Importing a marks file changes only the marks that chainroom gave, however old the export is."""
 
+import re
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
@@ -155,3 +156,16 @@ def test_a_resit_counts_no_lessons_for_someone_who_handed_in_none() -> None:
     counts = read_rows(Path("class-marks-column-2.csv").read_bytes())
     assert [(row[1], row[-1]) for row in counts[2:]] == [("", "1"), ("2", "1")]
     assert [row[1] for row in read_rows(Path("class-marks.csv").read_bytes())[3:]] == ["1", "2"]
+
+
+@pytest.mark.parametrize("students", [("Ben Okafor",), ("Ana Ruiz", "Ben Okafor")], ids=["one file", "two files"])
+def test_a_worksheets_count_of_lessons_reaches_the_gradebook_as_advised(students: tuple[str, ...]) -> None:
+    exam = next(iter(list_exams().values()))
+    files = {name: play_homework(name, exam.task_names[0]) for name in students}
+    files["lesson"] = play_homework("Ben Okafor", "merkle")
+    result = run_grade(files, EXPORTS["Moodle's worksheet"].write(), "--set", f"merkle,{exam.name}")
+    advice = re.search(r"To import “(.+)”, upload its file in the gradebook's import", result.stderr)
+    grades: Grades = {}
+    for path in Path().glob("class-marks*.csv"):
+        importers.import_into_moodle_gradebook(grades, path.read_bytes(), items=(advice[1],))
+    assert [*grades.items()] == [(("2", advice[1]), 1)]
