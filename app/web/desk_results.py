@@ -1,5 +1,6 @@
 """The results at the teacher's desk, with a row for each student. site/desk-results.js draws them."""
 
+from collections.abc import Sequence
 from typing import Any, Final
 
 from app.base.formatting import to_sentence
@@ -12,6 +13,7 @@ from app.course.syllabus import list_exams
 from app.web.desk_lock import is_withheld
 
 Cell = dict[str, object]
+COMPLETED: Final = "Lessons completed"
 MISSING: Final = HomeworkGrade("", "", steps="", result="missing", file="")
 
 
@@ -25,11 +27,16 @@ def describe_report(report: ClassReport, class_list: ClassList | None, *, is_set
         titles = {grade.lesson: grade.title for grade in others} | titles
     grades = {(grade.student, grade.lesson): grade for grade in report.grades}
     totals = _list_total_columns(report, is_set)
+    exams = {lesson.name for lesson in report.lessons if lesson.is_exam}
     rows = []
     for student in students:
         own = [grades.get((student, lesson)) or grades.get((student, ""), MISSING) for lesson in titles]
-        excuse = _describe_grade(next((grade for grade in own if grade.reason), MISSING))
-        cells = [*(column.get(student, excuse) for column in totals.values()), *map(_describe_grade, own)]
+        lessons = [grade for grade in own if grade.lesson not in exams]
+        cells = [
+            column.get(student) or _explain_absence(lessons if title == COMPLETED else own)
+            for title, column in totals.items()
+        ]
+        cells += map(_describe_grade, own)
         remark = TWICE if any(grade.is_twice for grade in own) else ""
         if listed and student not in listed:
             remark = "not in the list"
@@ -58,6 +65,11 @@ def describe_report(report: ClassReport, class_list: ClassList | None, *, is_set
     }
 
 
+def _explain_absence(grades: Sequence[HomeworkGrade]) -> Cell:
+    """Return the cell of a student who has no total of these grades."""
+    return _describe_grade(next((grade for grade in grades if grade.reason), MISSING))
+
+
 def _name_column(lesson: Lesson) -> str:
     if not lesson.is_task:
         return lesson.title
@@ -78,7 +90,7 @@ def _list_total_columns(report: ClassReport, is_set: bool) -> dict[str, dict[str
             if total.mark is not None:
                 cell = _build_cell(grade, total.mark, _write_percent(total.mark), outcome.describe_points())
             marks.setdefault(_name_mark(total) if is_set else grade.title, {})[grade.student] = cell
-    return {"Lessons completed": completed} | marks if completed else marks
+    return {COMPLETED: completed} | marks if completed else marks
 
 
 def _name_mark(total: Total) -> str:

@@ -306,6 +306,7 @@ async def test_only_the_teacher_sees_results_until_they_open(site: None, open_pa
         await expect(other.locator("#desk-locked")).to_contain_text(IN_UTC)
         await expect(other.locator("#desk-locked")).to_contain_text("Zoe Miller")
         await expect(other.locator("td.task button, #desk-choices")).to_have_count(0)
+        await expect(other.locator("td.task").get_by_role("img", name="handed in").first).to_have_text("•")
         await other.goto(bookmark)
         await expect(other.get_by_role("button", name=wrong)).to_be_visible()
         assert key not in await other.evaluate("JSON.stringify(localStorage)")

@@ -19,7 +19,7 @@ function TaskCell({ result, label, submission }, title, student) {
   const name = `${student}, ${title}: ${label}`;
   const sign = VERDICTS[label]
     ? Button(VERDICTS[label], () => openTask(submission), { "aria-label": name, "aria-haspopup": "dialog" })
-    : h("span", { role: "img", "aria-label": label || result }, "–");
+    : h("span", { role: "img", "aria-label": label || result, title: result }, result === "handed in" ? "•" : "–");
   return h("td", { class: "task" }, sign);
 }
 

@@ -157,6 +157,20 @@ def test_nothing_at_a_locked_desk_depends_on_the_answer() -> None:
     assert list_outputs(right, code) == list_outputs(wrong, code)
 
 
+def test_a_locked_exam_does_not_pass_for_lessons_that_were_handed_in(desk: Desk) -> None:
+    code, _ = make_timed_code(OPENS_S)
+    files = {
+        "a.json": play_homework(Student("Ana Ruiz", code).write(), TASK),
+        "b.json": play_homework(Student("Ben Okafor", code).write(), "merkle"),
+    }
+    hand_in(desk, files)
+    desk.set_list("class.csv", b"Name\nAna Ruiz\nBen Okafor\n")
+    desk.choices = Choices(("merkle", EXAM.name))
+    results = desk.describe()["results"]
+    assert [column["title"] for column in results["columns"][:2]] == ["Lessons completed", "Exam"]
+    assert [cell["result"] for cell in results["rows"][0]["cells"][:2]] == ["missing", "handed in"]
+
+
 def test_the_key_or_the_time_opens_the_exam_and_lessons_need_neither(desk: Desk) -> None:
     code, key = make_timed_code(OPENS_S)
     ana = Student("Ana Ruiz", code).write()
