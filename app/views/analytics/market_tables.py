@@ -8,7 +8,7 @@ from app.views.analytics.verdict import TONES
 from chain.analytics.allocation import Allocation, Backtest, Mix
 from chain.analytics.tokens import TokenRating, TokenReason
 
-TOO_EARLY = "There isn't enough price history yet. Try the token-market scenario."
+TOO_EARLY = "There isn't enough price history yet. This needs several minutes of trading, as in token-market."
 TOO_FEW_TRADES = "too few trades"
 
 
