@@ -120,6 +120,7 @@ class Reader:
         await self.pilot.pause()
         for _ in range(10 if lines.has_focus and isinstance(lines, LinesWidget) else 0):
             if not lines.count:  # such as the transactions of an empty block
+                self.app.submit(commands.MineBlock(5))
                 self.app.play(5)
         return lines.has_focus and bool(lines.region) and (isinstance(lines, BlockStrip) or lines.count > 0)
 
