@@ -175,7 +175,7 @@ class ContractsView(Panels, View):
         """Update the lists and the panel to the cursor."""
         world = session.simulation.world
         appearance = (self.active, self._has_lists, self._has_cards, self.app.theme, self._has_audience(session))
-        if not self.pace.is_due(session, self._address, self._chosen_name, appearance):
+        if not self.pace.is_due(session, self._address, self._chosen_name, appearance, self.display):
             return
         if self.is_new("gas limit", world.setup.ledger.gas_limit):
             self.show_library(world.setup.ledger.gas_limit)

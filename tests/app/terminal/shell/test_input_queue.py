@@ -79,6 +79,20 @@ async def test_a_key_acts_in_the_view_opened_by_the_previous_key(program: Chainr
     assert program.screen is program.home
 
 
+async def test_enter_deploys_a_card_even_before_the_next_frame(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    async with play_with_coins(tmp_path, views=("wallet", "contracts")) as player:
+        program = player.app
+        view = program.home.get_view("contracts")
+        for _ in range(2):  # as when a run is opened while the view is hidden
+            view.fold()
+        program.action_go("contracts")
+        view.open_chosen()
+        await wait_for_rest(program)
+        assert program.screen is program.home, "enter explained the card"
+        assert view.query_one("#panel-use").has_focus_within
+
+
 async def test_a_password_typed_twice_fills_two_fields(program: ChainroomApp) -> None:
     typed: list[Any] = []
     fields = [Field(name, name, is_secret=True) for name in ("password", "again")]
