@@ -300,7 +300,7 @@ async def test_only_the_teacher_sees_results_until_they_open(site: None, open_pa
         await expect(teacher.get_by_role("button", name=wrong)).to_be_visible()
 
         # Another computer, first with the code alone
-        await other.goto(without_key)
+        await other.goto(without_key.replace("#desk=", f"#desk={LESSON.name},"))  # or her row would be one cell
         await expect(other.locator("#desk-opening")).to_contain_text("doesn't have the teacher's key")
         await drop(other, "#desk-files", "zoe.zip", hand_in)
         await expect(other.locator("#desk-locked")).to_contain_text(IN_UTC)
