@@ -42,7 +42,7 @@ class Recipient(NamedTuple):
 def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount) -> tuple[Recipient, ...]:
     """Return recipients that can be paid by name, participants first.
 
-    A name that the user has given to several addresses means none of them, as on the command line.
+    A name that the user has given to several recipients means none of them. The sender is no recipient.
     """
     wallets = app.wallets
     mine = [Recipient(contact.label, "address book", contact.address) for contact in wallets.contacts]
