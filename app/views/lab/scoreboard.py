@@ -143,18 +143,19 @@ def count_fitting(room_cells: int) -> int:
     return max(1, (room_cells - LABEL_CELLS) // (SCORE_CELLS + 2))
 
 
-def build_board(scores: Sequence[Score], first: int, room_cells: int) -> Table[Measure]:
+def build_board(scores: Sequence[Score], first: int, room_cells: int, *, is_comparing: bool) -> Table[Measure]:
     """Return the scoreboard, with one row per measure and as many protocols as fit, from ``first`` on."""
     shown = scores[first : first + count_fitting(room_cells)]
     columns = [Column(name_protocol(score["protocol"]), SCORE_CELLS, "right", kind="quantity") for score in shown]
+    advice = (
+        f"Select protocols, then press {name_key('lab.compare')} to run each with the same seed, people and network"
+    )
     return Table(
         "",
         (Column("", LABEL_CELLS, kind="sentence"), *columns),
         MEASURES if scores else (),
         lambda measure: build_row(measure, scores, shown),
-        empty=(
-            f"Select protocols, then press {name_key('lab.compare')} to run each with the same seed, people and network"
-        ),
+        empty="Results appear here as each protocol finishes" if is_comparing else advice,
         explain=lambda measure: explain_measure(measure, scores),
     )
 

@@ -188,7 +188,8 @@ class LabView(Panels, View):
 
     def _show_board(self) -> None:
         self._first = min(self._first, self._count_positions() - 1)
-        self._board.show_table(present.build_board(self._scores, self._first, self._board.size.width))
+        board = present.build_board(self._scores, self._first, self._board.size.width, is_comparing=self.is_comparing)
+        self._board.show_table(board)
         failures = present.describe_failed_runs(self._scores) + present.describe_noted_runs(self._scores)
         self.query_one("#lab-failures", ResultNotes).show("\n".join(failures))
         self.query_one("#lab-caption", ResultNotes).show(self._caption)
@@ -289,6 +290,7 @@ class LabView(Panels, View):
             self, partial(self._compare, forget_chain(scenario, seed), chosen, seed, until_us), exclusive=True
         )
         self._show_state()
+        self._show_board()
 
     async def _compare(self, scenario: Scenario, chosen: tuple[str, ...], seed: int, until_us: TimeUs | None) -> None:
         """Run slice by slice in a thread, and show each result as soon as it is available.
@@ -321,6 +323,7 @@ class LabView(Panels, View):
         finally:
             self._worker = None
         self._show_state(problem)
+        self._show_board()
         if not problem and self.has_class("-folded") and not self.active:
             self.action_panel()
         if not problem and self._choice.has_focus:
@@ -342,6 +345,7 @@ class LabView(Panels, View):
             self._worker.cancel()
             self._worker = None
             self._show_state(f"stopped; press {name_key('lab.compare')} to start again")
+            self._show_board()
 
     def action_export(self) -> None:
         """Write the results to a file."""

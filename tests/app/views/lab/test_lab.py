@@ -98,6 +98,8 @@ async def test_shows_progress_and_can_be_stopped(start_still: Start) -> None:
         app.show()
         await pilot.pause()
         assert "%" in app.get_text()
+        assert "Select protocols" not in app.get_text()
+        assert "Results appear here" in app.get_text()
         await pilot.press("1")  # another screen while it continues
         assert "Network" in app.get_text()
         assert view._worker is not None
@@ -105,6 +107,7 @@ async def test_shows_progress_and_can_be_stopped(start_still: Start) -> None:
         await pilot.pause()
         assert view._worker is None
         assert "stopped" in app.get_text()
+        assert "Results appear here" not in app.get_text()
 
 
 async def test_shows_invalid_settings_inline(start_still: Start) -> None:
