@@ -307,6 +307,7 @@ class Desk:
             return {}
         for_all = write_set_link(self._site, chosen, Student("", code).write())
         return {
+            "code": code,
             "classLink": for_all,
             "links": [*self._write_links(chosen, class_list).items()] if class_list else None,
             "opens": describe_opening(code),

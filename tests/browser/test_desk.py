@@ -40,6 +40,15 @@ WORKSHEET = (
 )
 CANVAS = "Student,ID,Section,Essay (12)\nPoints Possible,,,50\nAna Ruiz,1,7b,4\nBen Okafor,2,7b,\n"
 BREAK_READING = "() => { Blob.prototype.arrayBuffer = () => Promise.reject(new DOMException('', 'NotReadableError')) }"
+COLLECT_CODES = """() => {
+  window.namedCodes = new Set();
+  const collect = () => {
+    const found = /These links have the code (.*?)\\./.exec(document.body.textContent);
+    if (found) namedCodes.add(found[1]);
+  };
+  collect();
+  new MutationObserver(collect).observe(document.body, { subtree: true, childList: true, characterData: true });
+}"""
 
 
 async def download(page: Page, button: str) -> bytes:
@@ -338,6 +347,12 @@ async def test_a_resit_keeps_the_key_of_the_bookmark_that_it_was_made_from(site:
         await page.goto("about:blank")
         await page.goto(first_sitting)
         await expect(opening).to_contain_text("has your key")
+
+        # Until the engine has answered, the old links are on screen, and must be named by their own code.
+        await page.evaluate(COLLECT_CODES)
+        await tick(page, LESSON.title)
+        await expect(page.get_by_role("button", name="Make the links")).to_be_visible()
+        assert await page.evaluate("[...namedCodes]") == [code]
 
 
 async def test_asks_recalls_and_offers_every_file(site: None, desktop: Page, request) -> None:

@@ -108,7 +108,7 @@ function Sittings({ lessons, code }) {
 
 /** @param {State["desk"]} desk */
 function Resit(desk) {
-  const { code } = desk.choices;
+  const { code } = desk.view; // the choices are ahead of the links until the engine answers
   return h(
     "details",
     { key: "resit" },
