@@ -231,6 +231,7 @@ def _export_run(name: str, target: Path, force: bool, wants_notes: bool | None) 
     from app.base.storage.errors import StorageError
     from app.cli.sources import open_saves_for
     from app.run.saves import transfer
+    from app.run.saves.starting import disown
     from app.run.saves.states import read_run
     from app.timeline.slides import drop_notes, name_notes
 
@@ -245,7 +246,8 @@ def _export_run(name: str, target: Path, force: bool, wants_notes: bool | None) 
                 f"To export it with any that it has, use --with-notes. The cause: {error}"
             ) from None
     record = transfer.find_saved_class(found, name)
-    target = transfer.export_save(found, name, target, None, overwrite=force, edit=None if wants_notes else drop_notes)
+    edit = None if wants_notes else lambda run: disown(drop_notes(run))
+    target = transfer.export_save(found, name, target, None, overwrite=force, edit=edit)
     if record is not None:
         note(f"{_CLASS_LEFT_OUT} To move the class to another computer, export again with --with-keys --force.")
     elif transfer.holds_class(document):

@@ -24,7 +24,9 @@ SCHEDULED: Final = "scheduled"
 """Highlight kind that keeps ``Session.scheduled``, separated by spaces."""
 OWN_FROM: Final = "own from"
 """Highlight kind that keeps ``Session.own_from``."""
-_DISPOSABLE: Final = (PAUSED, OWN_FROM, LINE, TAG, CLASS, FAMILY, ORIGIN, "block", "command", "anchor")
+AUTHOR_FROM: Final = "author from"
+"""Takes the place of ``OWN_FROM`` in a file for other people."""
+_DISPOSABLE: Final = (PAUSED, OWN_FROM, AUTHOR_FROM, LINE, TAG, CLASS, FAMILY, ORIGIN, "block", "command", "anchor")
 """Of the tag, only the class counts. The last three are events of the history."""
 _REFUSED: Final = "refused-"
 """Begins the kinds of the history's other events."""

@@ -9,6 +9,7 @@ from functools import lru_cache
 from typing import Final
 
 from app.run.payments.transaction_view import TransactionViews
+from app.run.saves.starting import read_author_from
 from app.run.session import SPEEDS, Session
 from app.timeline.follow.journey import measure_wave
 from app.timeline.slides import is_caption
@@ -28,7 +29,8 @@ def list_own_commands(session: Session) -> tuple[CommandEntry, ...]:
     """Return what the author of a replay did. Empty if it has its own pace: a lesson, or captions."""
     if session.replay is None or session.is_lesson or any(map(is_caption, session.bookmarks)):
         return ()
-    return tuple(session.replay.document.commands[session.own_from :])
+    document = session.replay.document
+    return tuple(document.commands[min(session.own_from, read_author_from(document)) :])
 
 
 @lru_cache(MAX_COMMANDS)

@@ -92,9 +92,16 @@ class Race:
     """Two runs with the same commands. ``heats`` has the payments that are shown together, the latest first."""
 
     def __init__(
-        self, runs: Sequence[RunCourse], holders: Holders, *, may_pair: bool, selected: Hash | None = None
+        self,
+        runs: Sequence[RunCourse],
+        holders: Holders,
+        *,
+        may_pair: bool,
+        selected: Hash | None = None,
+        own_since_us: int = 0,
     ) -> None:
-        """``selected`` is a transaction to begin with, if it is one of the user's."""
+        """``selected`` is a transaction to begin with. Payments before ``own_since_us`` are somebody else's."""
+        self._own_since_us = own_since_us
         self.runs = runs
         self.protocols = [run.ahead.world.consensus.name for run in runs]
         self.names = [name_protocol(protocol) for protocol in self.protocols]
@@ -195,16 +202,17 @@ class Race:
         if [*map(self._name_payment, shown)].count(subject) == 1:
             sent_us = self._payments[key].sent_us
             later = (other for other, payment in self._payments.items() if payment.sent_us > sent_us)
-            return self._name_payment(key, "your earlier") if subject in map(self._name_payment, later) else subject
+            return self._name_payment(key, "earlier ") if subject in map(self._name_payment, later) else subject
         return "the first of these two payments" if key == shown[0] else "the second of these two payments"
 
-    def _name_payment(self, key: PaymentKey, whose: str = "your") -> str:
+    def _name_payment(self, key: PaymentKey, which: str = "") -> str:
         payment = self._payments[key]
         if payment.is_from_faucet:
             return "the faucet's payment"
         phrase = describe_action(read_transfer(payment.action) or payment.action, self._holders)
         what = f"payment to {clean(phrase.object, PAYEE_LETTERS)}" if phrase.verb == "pay" else "transaction"
-        return f"{whose} {what}"
+        whose = "your" if payment.sent_us >= self._own_since_us else "the"
+        return f"{whose} {which}{what}"
 
     def _count_blocks(self, at_us: TimeUs) -> str:
         counts = []

@@ -19,8 +19,8 @@ from app.run.saves.briefs import CORRECTED_DESCRIPTIONS, SCENARIO_BRIEFS
 from app.run.session import Session
 from app.run.sharing import is_line, read_line
 from app.run.snapshots.run_cache import skip_ahead
-from app.run.tag import RunTag, read_tag
-from app.run.work import OWN_FROM, PAUSED, SCHEDULED
+from app.run.tag import RunTag, is_lesson, pin_tag, read_tag
+from app.run.work import AUTHOR_FROM, OWN_FROM, PAUSED, SCHEDULED
 from chain.ledger.parameters import MAINNET
 from chain.randomness import draw_below
 from chain.replay import Replay, RunDocument, record
@@ -150,9 +150,30 @@ def read_scheduled(document: SaveDocument) -> tuple[str, ...]:
 
 def read_own_from(document: RunDocument) -> int:
     """Return the position of the user's first command in a saved run. A recording has none, so it is the end."""
-    texts = (highlight.text for highlight in document.highlights if highlight.kind == OWN_FROM)
+    return _read_position(document, OWN_FROM)
+
+
+def read_author_from(document: RunDocument) -> int:
+    """Return the position of the first command of whoever has shared a run. In any other run, it is the end."""
+    return _read_position(document, AUTHOR_FROM)
+
+
+def _read_position(document: RunDocument, kind: str) -> int:
+    texts = (highlight.text for highlight in document.highlights if highlight.kind == kind)
     count = len(document.commands)
     return min(count, next((int(text) for text in texts if re.fullmatch("[0-9]{1,9}", text)), count))
+
+
+def disown(document: SaveDocument) -> SaveDocument:
+    """Return a readable run for other people, whose replay doesn't say that they gave its commands.
+
+    A class names its actors, and a lesson addresses whoever takes it, so they stay as they are.
+    """
+    highlights = document.get("highlights", ())
+    if is_lesson(document) or read_tag(document).class_id or all(own["kind"] != OWN_FROM for own in highlights):
+        return document
+    renamed = [own | {"kind": AUTHOR_FROM} if own["kind"] == OWN_FROM else own for own in highlights]
+    return pin_tag(document | {"highlights": renamed}, document)
 
 
 def name_chain(scenario: Scenario, seed: int | None) -> Scenario:

@@ -29,7 +29,7 @@ from app.timeline.race import Race
 from chain.errors import ChainroomError, describe_error
 from chain.ledger.transaction import SignedTransaction
 from chain.scenario import Scenario
-from chain.units import Hash
+from chain.units import NEVER, Hash
 
 TITLE: Final = "Replay under another consensus"
 SLICE_S: Final = 0.03
@@ -203,7 +203,14 @@ async def _show_comparison(
     is_tour: bool = False,
 ) -> None:
     """Show both runs, and let the user choose one. ``notes`` is what the replay couldn't carry over."""
-    race = Race(courses, get_holders(app, app.world), may_pair=app.size.height >= TALL_ROWS, selected=selected)
+    own = (entry.time_us for run in (other, app.run_shown) for entry in run.simulation.log[run.own_from :])
+    race = Race(
+        courses,
+        get_holders(app, app.world),
+        may_pair=app.size.height >= TALL_ROWS,
+        selected=selected,
+        own_since_us=min(own, default=NEVER),
+    )
     form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size.width, is_tour=is_tour)
     choice = await app.push_screen_wait(RaceDialog(form))
     if choice == "back" or (is_tour and choice is None):

@@ -1,7 +1,12 @@
 """A replay hurries between what its author did. Time is simulated: each tick stands for a tenth of a second."""
 
 import pytest
+from click.testing import CliRunner
 
+from app.base.storage.paths import get_saves, get_shipped_saves
+from app.base.storage.saves import Saves
+from app.cli.root import cli
+from app.cli.sources import read_save
 from app.run.saves.starting import Source, build_session, record_session
 from app.run.session import Session
 from app.terminal.timeline.follow import FollowPage
@@ -49,6 +54,26 @@ def test_ten_minutes_with_two_payments_take_half_a_minute(story):
     paid = {caption for caption in captions if caption.startswith("You paid")}
     assert len(paid) == 2
     assert all(captions.count(caption) * TICK_S > 2 for caption in paid)
+
+
+@pytest.mark.parametrize(("options", "is_yours"), [([], False), (["--with-notes"], True)])
+def test_a_shared_file_keeps_the_pace_but_not_the_second_person(story, tmp_path, monkeypatch, options, is_yours):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    document, payments = story
+    target = str(tmp_path / "shared.json")
+    Saves(get_saves(None), get_shipped_saves(), print).write("mine", document)
+    assert CliRunner().invoke(cli, ["saves", "export", "mine", target, *options]).exit_code == 0
+    session = open_replay(read_save(target))
+    director = Director(session)
+    captions = set()
+    followed = set()
+    while not session.is_over:
+        session.tick(director.pace(TICK_S))
+        captions.add(build_caption(session))
+        followed.add(director.find_payment())
+    assert followed == {None, *payments}
+    assert any(" paid " in caption for caption in captions)
+    assert any(caption.startswith("You") for caption in captions) == is_yours
 
 
 def test_a_speed_chosen_by_hand_ends_the_hurry(story):

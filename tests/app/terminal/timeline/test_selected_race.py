@@ -28,3 +28,18 @@ async def test_opens_on_the_selected_payment(tmp_path: Path, size: tuple[int, in
         assert "7 CR to Omar" in player.text
         assert "Zuri" not in conclusion
         assert "Omar" in conclusion or "Zuri" not in player.text
+
+
+@pytest.mark.parametrize("whose", ["your", "the"])
+async def test_only_the_users_own_payment_is_called_theirs(tmp_path: Path, whose: str) -> None:
+    async with play_with_coins(tmp_path, (120, 36), "sandbox") as player:
+        await player.pay("Omar", "7")
+        await player.sign()
+        await player.advance(30)
+        if whose == "the":
+            player.session.own_from = len(player.session.simulation.log)  # as in a shared run
+        await player.press("M", *"Try another consensus", "enter")
+        await player.see("Replay under another consensus")
+        await player.press(*"tendermint", "enter")
+        await player.expect(RaceDialog)
+        assert f"{whose} payment to Omar" in str(player.app.screen.query_one(".conclusion").content)
