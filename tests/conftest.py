@@ -194,7 +194,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def collect_garbage() -> None:
     """Collect between tests. A collection takes seconds, which the program and its pilot would take for work."""
     if gc.get_count()[0] > COLLECT_ABOVE:
-        gc.collect(1)
+        gc.collect()  # all generations, since a fixture or a cache often keeps a closed program for a while
 
 
 @pytest.hookimpl(wrapper=True)
