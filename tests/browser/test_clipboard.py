@@ -4,12 +4,12 @@ import json
 from pathlib import Path
 
 import pytest
-from playwright.async_api import Page
+from playwright.async_api import Page, expect
 
 from app.base.storage.keystore import Keystore
 from tests.browser.host import serve_folder
 from tests.browser.waiting import poll
-from tests.browser.xterm import PASSWORD, PHRASE, load_wallet, locate, paste, press, run_python, see
+from tests.browser.xterm import PASSWORD, PHRASE, load_wallet, locate, paste, press, run_python, see, wait_for
 
 ROOT = Path(__file__).parents[2]
 RECORD_INPUT = """
@@ -25,6 +25,23 @@ PASTES = {"Control+v": "one", "Control+Shift+V": "two", "Shift+Insert": "three",
 
 async def expect_copied(page: Page, text: str) -> None:
     await poll(lambda: page.evaluate("navigator.clipboard.readText()"), lambda copied: copied == text)
+
+
+async def click_to_copy(page: Page, button: str, text: str) -> None:
+    """Click, and again only if the program says that it came too soon, as it does on a busy computer."""
+    refusal = page.locator(".xterm-rows").filter(has_text="You clicked too soon")
+
+    async def is_copied() -> bool:
+        return await page.evaluate("navigator.clipboard.readText()") == text
+
+    async def is_answered() -> bool:
+        return await is_copied() or await refusal.is_visible()
+
+    async with wait_for("the copy"):
+        while not await is_copied():
+            await expect(refusal).to_be_hidden()  # or it would pass for the answer to this click
+            await page.mouse.click(*await locate(page, button, len(button) / 2))
+            await poll(is_answered)
 
 
 async def select_with_shift(page: Page, text: str) -> None:
@@ -66,8 +83,7 @@ async def test_a_paste_arrives_once_and_a_copy_reaches_the_clipboard(desktop: Pa
         await press(page, "Control+c")
         await expect_copied(page, address[2:-2])
         await press(page, "Q")
-        await page.mouse.click(*await locate(page, "[f2] Copy", 6))
-        await expect_copied(page, address)
+        await click_to_copy(page, "[f2] Copy", address)
 
         await press(page, "Escape", "k")
         await see(page, "Add a contact")
