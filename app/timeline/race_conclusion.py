@@ -127,7 +127,7 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     included = next((turn for turn in course.turns if turn.stage in ("in a block", "final")), None)
     is_canonical = course.state in _ON_CHAIN
     if included is None and is_canonical:
-        return f"puts {what} in a block, but not in your node's chain"
+        return f"puts {what} in a block, but not in the sending node's chain"
     if course.lacks_coins:
         return f"refuses {what} for insufficient funds"
     if included is None and course.state == "replaced":
@@ -143,7 +143,7 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     finished = f"makes {what} final after {format_span(last.at_us - course.sent_us)}"
     if not is_canonical:
         done = f"{finished}," if last.stage == "final" else paid
-        return f"{done} but only on your node's own branch"
+        return f"{done} but only on the sending node's own branch"
     if last.stage == "final" and course.is_one_sided:
         return f"{finished}, but not for all nodes"
     if last.stage == "final" and is_contrasted:
@@ -161,7 +161,7 @@ def _describe_return(course: PaymentCourse) -> str:
     if stage not in ("in a block again", "final"):
         return " for good" if stage == "dropped" else ""
     if course.state not in _ON_CHAIN:
-        return ", then has it only on your node's own branch"
+        return ", then has it only on the sending node's own branch"
     if stage != "final":
         ending = "makes it final only for other nodes" if course.state == "final" else "doesn't make it final"
         return f", then includes it again but {ending}"

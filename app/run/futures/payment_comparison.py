@@ -140,7 +140,7 @@ def _run_ahead(courses: list[RunCourse]) -> Iterator[str | None]:
             return
         if at_us >= calm_us + SETTLING_STEPS * step_us and not any(_is_open(view.at_node) for view in views):
             return
-        yield f"Following your payments … {format_span(at_us + step_us - start_us)} ahead"
+        yield f"Following the payments … {format_span(at_us + step_us - start_us)} ahead"
 
 
 def _list_changes(simulation: Simulation) -> list[int]:

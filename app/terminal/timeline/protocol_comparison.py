@@ -32,7 +32,7 @@ class RaceForm(Form):
     """The same payments and faults under two protocols, on one time axis."""
 
     app: Program
-    BINDINGS = [bind(OTHERS_KEY, "turn", "race.earlier", "Cycle through your earlier payments")]
+    BINDINGS = [bind(OTHERS_KEY, "turn", "race.earlier", "Cycle through earlier payments")]
     DEFAULT_CSS = """
     RaceForm { height: 1fr; margin-bottom: 1; padding: 0 1; background: $background; }
     RaceForm RacePicture { height: 1fr; }
@@ -61,7 +61,7 @@ class RaceForm(Form):
         if is_tour:
             buttons = [FormButton("Continue the tour", lambda _: "back", ENTER, classes="entry", compact=True)]
         if not all(payment.is_from_faucet for payment in race.runs[-1].payments.values()):
-            tooltip = f"Watch your latest payment under {now}."
+            tooltip = f"Watch the latest payment under {now}."
             buttons.insert(0, FormButton("Watch it", lambda _: "watch", "w", tooltip=tooltip, compact=True))
         super().__init__("", "", fields, others=buttons, why=self._explain)
         self.styles.width = "100%"

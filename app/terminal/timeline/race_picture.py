@@ -371,7 +371,7 @@ class _Painter:
             free = canvas.put(left, y, style.mark, style.mark_pen or style.pen)
             words = style.words
             if shortfall and turn is course.turns[0] and turn.stage == "waiting":
-                words = (f"waits: your side has {shortfall}", f"waits: {shortfall}", *words)
+                words = (f"waits: this side has {shortfall}", f"waits: {shortfall}", *words)
             if right == canvas.width and course.reason:
                 words = (cut(clean(course.reason), right - free - 2),)
             self._write_between(free, right, y, words, style.pen)

@@ -161,7 +161,7 @@ def _sign_again(app: WalletProgram, signed: SignedTransaction, fee_cap: int) -> 
 
 async def _show_progress[T](app: WalletProgram, work: Generator[str | None, None, T]) -> T:
     """Do work in turns with the interface, and show the texts that it yields. Raises _Cancelled."""
-    line = Static("Following your payments …", classes="lead", markup=False)
+    line = Static("Following the payments …", classes="lead", markup=False)
     dialog = Dialog(Form(TITLE, "", [line], way_back="esc cancel"))
     await app.push_screen(dialog)
     text = None

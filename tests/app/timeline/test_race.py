@@ -158,7 +158,7 @@ def test_proof_of_work_undoes_what_tendermint_holds_back():
         picture = draw(heat, *size)
         assert all(text in picture for text in ("The network is split", "✕ undone", "again", "stale", "✔ final", "0 s"))
     assert not mining.shortfalls
-    assert re.search(r"waits: your side has [1-4] of 12 validators", draw(heat, 116, 28))
+    assert re.search(r"waits: this side has [1-4] of 12 validators", draw(heat, 116, 28))
     for size in ((1, 1), (20, 3), (56, 9)):
         assert draw(heat, *size)
 
@@ -218,7 +218,7 @@ def test_the_lanes_are_apart_and_no_word_is_shaded(size):
 
 def test_a_block_on_the_small_side_of_a_lasting_cut_is_not_called_safe():
     heat = race(play(is_cut=True, is_healed=False))
-    assert "but only on your node's own branch;" in heat.conclusion.text
+    assert "but only on the sending node's own branch;" in heat.conclusion.text
     assert {timed.block.state for timed in heat.lanes[0].stale} == {"pending"}
 
 
