@@ -240,6 +240,7 @@ def add(a: uint256, b: uint256) -> uint256:
 """
 
 
+@needs_vyper
 async def test_a_new_contract_never_replaces_another(start_still, library):
     """Each gets a name of its own, and a name that is taken is refused. Backspace removes an indentation at once."""
     library.add(replace(load_artifact("escrow"), name="my_contract"))
