@@ -76,7 +76,7 @@ settings.load_profile("chainroom")
 if not IS_SEARCH:  # Hypothesis would read all imported source for numbers and texts to try, so examples would vary
     providers._get_local_constants = lambda: providers._local_constants
 
-TIERS = ("e2e", "ui", "statistics", "numba", "quick")
+TIERS = ("e2e", "ui", "slow", "numba", "quick")
 """Each test is in one of these, described in pyproject.toml. They start in this order, the longest first."""
 MANY_CASES = 50
 """A file with so many slow cases starts early in its tier. At the end, the other workers would wait for it."""
@@ -126,7 +126,7 @@ def find_tier(test: pytest.Function) -> str:
     if "`fast`" in reasons:
         return "numba"
     is_slow = test.nodeid.partition("[")[0] in SLOW_TESTS and not os.environ.get("CHAINROOM_ANY_COST")
-    return "statistics" if is_slow else "quick"
+    return "slow" if is_slow else "quick"
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -146,7 +146,7 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
             test.add_marker(tiers[-1])
             if "chromium" in test.fixturenames:
                 test.add_marker(pytest.mark.asyncio(loop_scope="module"), append=False)
-        is_short = tiers.count("statistics") < MANY_CASES
+        is_short = tiers.count("slow") < MANY_CASES
         file_order[path] = (min(map(TIERS.index, tiers)), is_short, draw())
     items.sort(key=lambda test: (*file_order[test.path], draw()))
 

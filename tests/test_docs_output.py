@@ -38,7 +38,7 @@ def test_the_sample_report_is_an_excerpt_of_the_real_one() -> None:
     assert select_excerpt(json.loads(result.stdout), sample) == sample
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_sample_verdict_is_the_real_one() -> None:
     [call] = [call for call in get_calls("docs/report.md") if "classroom-pos" in call]
     [sample] = [block for block in get_blocks("docs/report.md", "text") if "stuck" in block]
@@ -56,7 +56,7 @@ def test_the_sample_response_has_the_fields_of_a_real_one(serve: Serve) -> None:
     assert [get_types(block) for block in response["items"]] == [get_types(block) for block in sample["items"]]
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_starter_protocol_fails_as_the_workshop_shows() -> None:
     write_starter, check = get_calls("docs/workshop.md")[:2]
     CliRunner().invoke(cli, write_starter)

@@ -90,7 +90,7 @@ def test_the_local_script_names_missing_programs_and_unknown_tiers_at_once(tmp_p
 
     assert re.search(r"Install .* npm chromium-headless-shell .* xvfb", run().stderr)
     assert re.search(r"Install .*: nodejs npm\n", run("source").stderr)
-    assert run("slow").returncode == run("--full", "quick").returncode == 2
+    assert run("fast").returncode == run("--full", "quick").returncode == 2
 
 
 def test_the_known_failure_of_the_chaos_runs_hides_no_other() -> None:
@@ -125,7 +125,7 @@ def test_finds_the_repository_under_its_usual_labels(tmp_path: Path, urls: str, 
     assert read_repository(tmp_path / "pyproject.toml") == repository
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("repository", ["", "https://example.org/us/chainroom"])
 def test_the_manual_of_the_page_links_to_the_repository_once_it_is_known(tmp_path: Path, repository: str) -> None:
     write_manual(tmp_path, Addresses("ours", "", repository))

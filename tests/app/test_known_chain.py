@@ -26,7 +26,7 @@ from tests.chain.trace.schedules import load
 from tests.helpers.protocol_variants import FILES, VARIANTS, VOTED
 from tests.helpers.random_faults import NODES, draw_faults, list_chain
 
-pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
+pytestmark = [pytest.mark.slow, pytest.mark.crossing]
 SEEDS = range(12) if os.environ.get("CHAINROOM_FULL") else (7,)
 END_S = 70
 LATER_S = 170

@@ -20,7 +20,7 @@ from chain.units import SECOND
 from tests.helpers.protocol_variants import VARIANTS, VOTED
 from tests.helpers.random_faults import NODES, draw_faults, list_chain
 
-pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
+pytestmark = [pytest.mark.slow, pytest.mark.crossing]
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEEDS = range(10) if IS_FULL else (1, 5)
 WITH_CONTRACTS = ["vault", "escrow", "crowdfunding", "token-market", "auctions", "dao", "exchange-pool", "supply-chain"]

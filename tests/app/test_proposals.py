@@ -247,7 +247,7 @@ def read_to_the_end(readings):
     return readings
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "state"), CASES)
 def test_every_result_agrees_with_the_nodes(protocol, state):
     run = play(protocol, state)
@@ -268,7 +268,7 @@ def test_every_result_agrees_with_the_nodes(protocol, state):
     check_screens(run, witness)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [*PROTOCOLS, *FILES] if IS_FULL else ["raft", "snowman", "tendermint", "ghost"])
 def test_the_series_show_the_past_as_it_was(protocol):
     """The charts and the API's series, of an analysis that goes with the run and of one that begins afterwards."""
@@ -293,7 +293,7 @@ def test_the_series_show_the_past_as_it_was(protocol):
         assert readings.now["missed_blocks"] > 30
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_command_line_reports_the_halt_of_raft():
     arguments = ["run", "sandbox", "--consensus", "raft", "--set", "network.nodes=4", "--until", "3m"]
     printed = CliRunner().invoke(cli, [*arguments, "--fault", "35s partition half for 2m"]).output
@@ -302,7 +302,7 @@ def test_the_command_line_reports_the_halt_of_raft():
     assert float(re.search(r"0 stale .* every (\S+) s", printed)[1]) > 20
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_diagnosis_calls_no_failed_proposal_a_branch():
     run = play("tendermint", "healed")
     assert len(run.world.tree) > run.world.get_canonical().height + 2

@@ -13,7 +13,7 @@ from chain.scenario import apply_settings, build, compute_stakes
 from chain.units import SECOND
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("name", list_scenarios() if os.environ.get("CHAINROOM_FULL") else ["eos", "attack-collusion"])
 def test_a_scenario_of_another_size_runs_or_is_refused(name: str) -> None:
     scenario = read_shipped_scenario(name)

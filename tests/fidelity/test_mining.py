@@ -43,14 +43,14 @@ def pools(study: Study, scale: Scale) -> Simulation:
     return study(11, scale(4_000, 100_000), network=network, nodes=rates)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_mean_interval_matches_the_target(pools: Simulation, scale: Scale) -> None:
     intervals_s = compute_intervals_s(pools)
     assert len(intervals_s) > scale(3_800, 98_500)
     assert mean(intervals_s) == pytest.approx(600, rel=scale(50, 10) / 1000)  # 3.2 standard errors
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_intervals_are_exponential(pools: Simulation, scale: Scale) -> None:
     intervals_s = compute_intervals_s(pools)
     distance = compute_exponential_distance(intervals_s, 600)
@@ -60,7 +60,7 @@ def test_intervals_are_exponential(pools: Simulation, scale: Scale) -> None:
         assert compute_kolmogorov_tail(distance, len(intervals_s)) < 0.001
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_block_shares_match_hash_rate_shares(pools: Simulation) -> None:
     found = [0] * len(POOLS_PER_MILLE)
     for record in pools.world.tree.records[1:]:
@@ -71,7 +71,7 @@ def test_block_shares_match_hash_rate_shares(pools: Simulation) -> None:
     assert compute_chi_square_z(turned, len(found) - 1) > 4
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_report_gives_the_same_shares(pools: Simulation) -> None:
     shares = compute_report(pools)["proposers"]
     assert sum(shares.values()) == pytest.approx(1)
@@ -94,7 +94,7 @@ def measure_stale(simulation: Simulation, batches: int = 25) -> tuple[float, flo
     return compute_mean_and_error(shares)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("per_cent", [2, 10, 25, 50, 100, 200] if FULL else [10, 100])
 def test_the_stale_rate_matches_theory_for_a_uniform_delay(study: Study, scale: Scale, per_cent: int) -> None:
     """Every block takes the same time to reach every node; x is that time in intervals."""
@@ -107,7 +107,7 @@ def test_the_stale_rate_matches_theory_for_a_uniform_delay(study: Study, scale: 
     assert compute_report(simulation)["blocks"]["stale_rate"] == pytest.approx(share, abs=0.01)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("miners", [2, 3, 8] if FULL else [2])
 def test_fewer_miners_cause_fewer_stale_blocks(study: Study, scale: Scale, miners: int) -> None:
     network = {"nodes": miners, "topology": "complete", "delay_model": "constant", "delay_us": 300 * SECOND}
@@ -121,7 +121,7 @@ def test_fewer_miners_cause_fewer_stale_blocks(study: Study, scale: Scale, miner
 NEAR = {"nodes": 2, "topology": "ring", "delay_model": "constant", "delay_us": 1_000}
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("window", [10, 20, 100] if FULL else [10])
 def test_short_retarget_windows_lengthen_intervals(study: Study, scale: Scale, window: int) -> None:
     """Bitcoin's off-by-one error: the long-run interval is window / (window − 2) times the target."""
@@ -136,7 +136,7 @@ def test_short_retarget_windows_lengthen_intervals(study: Study, scale: Scale, w
         assert found > 600 + 4 * error
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("factor", [2.0, 0.5] if FULL else [2.0])
 def test_difficulty_follows_a_step_of_the_hash_rate(study: Study, scale: Scale, factor: float) -> None:
     """After the change, intervals differ by its factor. After the window that started with it, they recover."""
@@ -168,7 +168,7 @@ def go_to_height(simulation: Simulation, height: int) -> None:
         assert simulation.step(TimeUs(1 << 60))
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_a_miner_that_stops_leaves_its_share_to_the_others(study: Study, scale: Scale) -> None:
     simulation = study(3, scale(2_000, 20_000), network=NEAR, nodes={"hash_rates_per_s": [10**12, 3 * 10**12]})
     found = [record.origin for record in simulation.world.tree.records[1:]]

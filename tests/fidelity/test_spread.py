@@ -24,7 +24,7 @@ def run_shipped(name: str, seed: int, blocks: int, *settings: str) -> Simulation
     return simulation
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(("nodes", "degree"), [(1000, 8), (400, 4), (200, 3)])
 def test_with_equal_delays_arrival_times_match_hops_in_a_random_regular_graph(
     study: Study, scale: Scale, nodes: int, degree: int
@@ -46,7 +46,7 @@ def test_with_equal_delays_arrival_times_match_hops_in_a_random_regular_graph(
         assert max(hops) == 5
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_uniform_delays_have_the_configured_mean(study: Study) -> None:
     network = {"nodes": 2, "topology": "ring", "delay_model": "uniform", "delay_us": 80_000}
     simulation = study(1, 1_500, network=network)
@@ -56,7 +56,7 @@ def test_uniform_delays_have_the_configured_mean(study: Study) -> None:
     assert mean(delays_ms) == pytest.approx(80, abs=4 * 80 / 12**0.5 / len(delays_ms) ** 0.5)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_bitcoin_2019_propagation_matches_simblock(scale: Scale) -> None:
     """600 nodes: half have a block after 948 to 1001 ms, nine tenths after 2160 to 2212 ms, all after about 4.6 s."""
     simulation = run_shipped("bitcoin-2019", 5, scale(200, 1_000))
@@ -68,7 +68,7 @@ def test_bitcoin_2019_propagation_matches_simblock(scale: Scale) -> None:
     assert report["blocks"]["stale_rate"] <= 0.01
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_bitcoin_2015_propagation_matches_measurements(scale: Scale) -> None:
     """Half of the nodes after 8.7 s (Croman et al. 2016, section 3.1), within 20 %."""
     report = compute_report(run_shipped("bitcoin-2015", 5, scale(8, 60)))
@@ -76,7 +76,7 @@ def test_bitcoin_2015_propagation_matches_measurements(scale: Scale) -> None:
     assert report["propagation"]["t50_ms"] == pytest.approx(8_700, rel=0.2)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_a_shorter_interval_makes_more_stale_blocks(scale: Scale) -> None:
     """The same network at 600 s and 5 s: stale blocks grow about as the interval shrinks."""
     settings = ("network.nodes=100", "nodes.hash_rate_deviation_percent=0")

@@ -39,7 +39,7 @@ from chain.wallet.address import decode_address, encode_address
 from chain.wallet.payment_link import PaymentLink, parse_link
 from tests.released.releases import CLASS_KEY, FILES, list_having, read_json
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 MAIN = decode_address("cr1qrwk93y3tz7xp226ly2hxpzmhk60jr0rznpx8v8")

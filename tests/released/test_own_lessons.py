@@ -21,7 +21,7 @@ LESSONS = {
 }
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("path", list(LESSONS.values()), ids=lambda path: f"{path.parents[1].name}-{path.stem}")
 def test_a_copy_of_a_released_lesson_is_valid(path, tmp_path, monkeypatch):
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path / "home"))

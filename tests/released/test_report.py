@@ -12,7 +12,7 @@ from app.server.host import SessionHost
 from tests.app.server.class_driver import Class
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("release", ["0.4.0"])
 async def test_a_question_without_a_right_answer_keeps_its_column(files: Path) -> None:
     saves = Saves(files / "home/saves")

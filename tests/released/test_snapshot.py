@@ -44,7 +44,7 @@ def test_the_program_offers_what_the_snapshot_has(title: str) -> None:
     check_table(title, READERS[title]())
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(("release", "line"), list_calls())
 def test_a_command_keeps_its_exit_code_and_json_keys(chainroom: Any, release: str, line: str) -> None:
     result = chainroom(line)

@@ -119,7 +119,7 @@ def test_each_command_has_a_line():
     assert COMMANDS.keys() == LINES.keys() | SAVE_LINES.keys()
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(("command", "protocol"), CROSSED)
 def test_starts_under_every_protocol(shell, command, protocol):
     idle = "--set network.rewire_per_mille=5" if "--set" in COMMANDS[command] else ""
@@ -128,7 +128,7 @@ def test_starts_under_every_protocol(shell, command, protocol):
         assert result.stderr.count("network.rewire_per_mille has no effect") == 1
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", ALL_PROTOCOLS)
 def test_opens_a_saved_run_of_every_protocol(shell, protocol):
     Path("words").write_text("abandon " * 11 + "about")

@@ -62,7 +62,7 @@ def observe(scenario):
     return simulation.compute_digest(), compute_score(simulation)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(("setting", "idle", "acting"), CASES)
 def test_a_key_is_called_idle_only_if_the_run_stays_the_same(setting, idle, acting):
     for others, is_idle in ((idle, True), (acting, False)):
@@ -73,7 +73,7 @@ def test_a_key_is_called_idle_only_if_the_run_stays_the_same(setting, idle, acti
             assert (observe(before) == observe(after)) == is_idle
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_each_protocol_reads_either_hash_rates_or_stakes(protocol):
     before = apply_settings(read_scenario("classroom"), [*SMALL, f"consensus.protocol={protocol}"])
@@ -83,7 +83,7 @@ def test_each_protocol_reads_either_hash_rates_or_stakes(protocol):
         assert (key in find_idle_keys(after)) == (observe(after) == usual)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "noted"),
     [
@@ -103,7 +103,7 @@ def test_a_note_holds_for_all_that_the_command_runs(chainroom, line, noted):
     assert json.loads(result.stdout)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "notes"),
     [

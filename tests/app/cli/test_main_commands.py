@@ -20,7 +20,7 @@ def checks(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     return import_module("main_commands")
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_recorded_results_are_current(
     checks: ModuleType, chainroom: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -43,7 +43,7 @@ def test_every_scenario_with_a_story_has_a_plot() -> None:
     assert found == PLOTS.keys()
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("name", PLOTS)
 def test_tells_the_turning_points_and_no_routine(chainroom, name: str) -> None:
     until, *plot = PLOTS[name]

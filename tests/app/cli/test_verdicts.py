@@ -22,7 +22,7 @@ from tests.helpers.resting_protocol import build_streamlet
 from tests.protocol_files import TUTORIAL
 
 Chainroom = Callable[..., Result]
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 MANUAL = Path(__file__).parents[3] / "docs/experiments.md"
 SPLIT = """until = "10m"

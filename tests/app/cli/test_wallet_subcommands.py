@@ -380,7 +380,7 @@ def test_a_time_locked_account_cannot_pay_early(
     ]
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_paper_backup_restores_a_locked_multisig_account(
     do: Do, chainroom: Chainroom, other: str, run: str
 ) -> None:
@@ -407,7 +407,7 @@ def test_the_paper_backup_restores_a_locked_multisig_account(
     assert "sent 49 CR" in do("send", TO, "49", "--account", "Back", "--run", run, "--password-stdin", stdin=PASSWORD)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_a_watched_address_gets_its_key_or_its_policy(do: Do, chainroom: Chainroom, restored: str) -> None:
     adding = (("address", "--new", "Second", "--password-stdin"), ("multisig", "create", "Piggy", "--key", "Main"))
     addresses = [do(*command, stdin=PASSWORD).split()[-1] for command in adding]
@@ -422,7 +422,7 @@ def test_a_watched_address_gets_its_key_or_its_policy(do: Do, chainroom: Chainro
     assert "is already account 1" in chainroom("wallet", "import", "--watch", addresses[0]).stderr
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_max_sends_what_the_fee_leaves_and_is_not_called_paid_before_a_block(do: Do, restored: str, run: str) -> None:
     shown = do("send", "Omar", "max", "--run", run, "--for", "0s", "--password-stdin", stdin=PASSWORD)
     assert "sent 99.9" in shown
@@ -555,7 +555,7 @@ def test_the_history_has_coins_from_genesis_and_from_a_contract(chainroom: Chain
     assert "held from the start" in table
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_history_has_tokens_apart_from_the_coins(do: Do, restored: str) -> None:
     payer = Payer()
     token = deploy(payer, build_create(load_artifact("token"), ("Pizza", "PZZ", 2, 1000)))

@@ -15,7 +15,7 @@ from chain.lab.chaos.violation import Violation
 from chainroom import check_protocol, load_protocol
 from tests.chain.lab.chaos.workshop import MISTAKES, ONCE, solve
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 
 

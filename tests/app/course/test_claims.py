@@ -50,7 +50,7 @@ def summarize(run: LessonRun) -> tuple[object, ...]:
     return results, run.session.simulation.compute_digest(), compute_percent(run.progress, run.records)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("lesson", [*iter_lessons()], ids=lambda lesson: lesson.name)
 def test_solutions_and_claims_hold_whatever_the_figures_say(lesson: Lesson, monkeypatch: pytest.MonkeyPatch) -> None:
     is_full = bool(os.environ.get("CHAINROOM_FULL"))

@@ -68,7 +68,7 @@ def test_a_task_is_a_prediction_on_a_figure_and_belongs_to_its_runs(name: str) -
     assert find_lesson_of(build_start(task)) == task
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("name", TASKS)
 def test_a_task_is_solved_and_its_misconceptions_fail(name: str) -> None:
     task = find_lesson(name, is_checked=True)
@@ -93,7 +93,7 @@ def iter_parts(value):
         yield from iter_parts(item)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sorted({*TASKS} - SELF_TICKING))
 def test_a_tick_marks_what_should_have_been_picked_and_a_cross_never_does(name: str) -> None:
     task = find_lesson(name)
@@ -125,7 +125,7 @@ def test_a_tick_marks_what_should_have_been_picked_and_a_cross_never_does(name: 
             assert not crossed & set().union(*right.values()), (seed, answer)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("exam", EXAMS.values(), ids=EXAMS)
 def test_neither_guessing_nor_a_recipe_passes(exam) -> None:
     odds = exam_odds.average([exam_odds.measure_task(name, 100 if IS_FULL else 25) for name in exam.tasks])

@@ -48,7 +48,7 @@ def test_every_metric_keeps_the_value_that_the_analytics_gave_at_its_moment(prot
         assert measured == pytest.approx(values, nan_ok=True)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "released"),
     [("tendermint", [54.55, 23.21, 10]), ("raft", [0, 11.54, 4.55]), ("snowman", [31.82, 16.99, 36.36])],

@@ -62,7 +62,7 @@ def test_every_value_has_an_outcome(lesson):
 
 
 @pytest.mark.parametrize("lesson", LESSONS.values(), ids=LESSONS)
-@pytest.mark.statistics  # it only seems quick after the test above has made the surveys
+@pytest.mark.slow  # it only seems quick after the test above has made the surveys
 def test_a_prediction_can_be_wrong(lesson):
     for step, survey in zip(lesson.step, list_surveys(lesson.name), strict=True):
         cannot_fail = survey.is_whole and all(outcome.is_right for outcome in survey.outcomes)

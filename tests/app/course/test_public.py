@@ -61,7 +61,7 @@ def test_the_check_notes_an_internal_name(tmp_path: Path, old, new, message) -> 
         assert re.findall("It uses (.+), which is internal", result.stderr) == notes
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("path", sorted(COURSE.glob("*.toml")), ids=lambda path: path.stem)
 def test_a_reworded_copy_of_a_lesson_can_be_played(path: Path, tmp_path: Path) -> None:
     """Its terms and claims still quote the former words."""
@@ -81,7 +81,7 @@ def test_every_public_name_exists() -> None:
         assert set(subjects) <= set(list_subjects()[kind])
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_what_a_second_lesson_needs_is_public() -> None:
     uses = Counter(name for lesson in iter_lessons() for name in list_internal(lesson))
     assert [name for name, count in uses.items() if count > 1] == [], "add these to app/course/public.toml"

@@ -36,7 +36,7 @@ from tests.helpers.terminal_sets import arrive, start
 from tests.helpers.web_player import answer, begin, finish
 from tools import freeze
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 RELEASE = released.FILES / "0.5.0"
 WITH_EXAMS = released.FILES / "0.6.0"

@@ -61,7 +61,7 @@ def iter_decisions(lesson: Lesson):
             return
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_every_decision_has_candidates_that_do_not_give_the_solution_away():
     clues = Counter()
     for lesson in LESSONS:

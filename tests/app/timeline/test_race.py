@@ -256,7 +256,7 @@ def mine(seed):
     return run
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(("seed", "protocol"), list(enumerate(name for name in NAMES if name != "proof-of-work")))
 def test_mined_coins_can_be_spent_under_the_other_protocol_even_in_a_split(seed, protocol):
     run = mine(seed)
@@ -279,7 +279,7 @@ def test_a_refused_payment_has_its_reason():
     assert heat.lanes[0].payments[0][1].reason[:20] in draw(heat, 76, 15)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.crossing
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
@@ -309,7 +309,7 @@ def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
         assert all(course.final_us < NEVER and not course.is_undone for course in courses)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("faults", [["stop n03 n04 n05"], [c.TurnByzantine(node, "silent") for node in (3, 4, 5)]])
 def test_the_verdict_says_if_neither_can_finish(faults):
     conclusion = race(pay_during("tendermint", 1, faults)[0], "raft").conclusion.text
@@ -342,7 +342,7 @@ def test_the_larger_side_of_a_lasting_cut_does_not_speak_for_the_network():
     assert race(run).conclusion.text.count("but not for all nodes") == 2
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2, 3, 4])
 def test_both_are_said_to_make_it_final_whichever_side_of_a_lasting_cut_leads(seed):
     heat = race(pay_during("proof-of-work", seed, ["partition half"])[0], "ghost")
@@ -350,7 +350,7 @@ def test_both_are_said_to_make_it_final_whichever_side_of_a_lasting_cut_leads(se
     assert heat.conclusion.text.count(" final after ") == 2
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_conclusion_says_which_protocol_makes_an_undone_payment_final():
     run, _ = pay_during("proof-of-work", 4, ["partition n00 for 4m", "stop n03 n04 n05"])
     heat = race(run, "proof-of-stake")

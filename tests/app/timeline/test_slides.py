@@ -132,7 +132,7 @@ def watch(session: Session, reader: Reader) -> Counter[str]:
     return ticks
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_a_recording_that_plays_by_itself_waits_at_each_caption(session: Session) -> None:
     for at_us, text in ((0, "Welcome"), (HOUR + 1, "After a command " * 9), (END_US, "Goodbye")):
         session.bookmark(text, at_us)

@@ -113,7 +113,7 @@ def test_refuses_to_replace_unreadable_progress(state: str) -> None:
         HostedSet("set=forks&student=s-1042", state)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_short_path_resumes_at_every_step_within_the_limit(tmp_path: Path) -> None:
     course = Course(tmp_path, "short-path")
     lessons = build_set(["short-path"]).lessons

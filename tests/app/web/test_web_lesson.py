@@ -179,7 +179,7 @@ def test_a_link_cannot_name_a_file(saves: Saves) -> None:
         WebLesson(str(get_own() / "sample.toml"), saves)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.usefixtures("second_edition")
 @pytest.mark.parametrize("name", [lesson.name for lesson in choose_sample(list_second_edition())])
 def test_each_step_that_the_page_offers_can_be_solved_there(saves: Saves, name: str) -> None:

@@ -16,7 +16,7 @@ from chain.simulation.commands import TurnByzantine
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND, NodeId, TimeUs
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 SIGNED = ("proof-of-stake", "delegated-proof-of-stake", "proof-of-authority", "tendermint", "snowman")
 TRAITOROUS = (*SIGNED, "proof-of-work", "ghost")

@@ -90,7 +90,7 @@ def _find_difference(cases: list[dict[str, Any]]) -> str | None:
     return None
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.skipif(get_oracle() is None, reason="needs tools/make_oracle.sh")
 @pytest.mark.parametrize("first", range(0, 30_000 if FULL else 300, 1000 if FULL else 300))
 def test_fresh_random_transactions_agree_with_the_specification(first: int) -> None:
@@ -102,7 +102,7 @@ def test_fresh_random_transactions_agree_with_the_specification(first: int) -> N
     assert _find_difference(move_to_osaka(cases)) is None
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.skipif(get_oracle() is None, reason="needs tools/make_oracle.sh")
 @pytest.mark.parametrize("first", range(0, 5000 if FULL else 200, 1000 if FULL else 200))
 def test_fresh_random_transactions_agree_with_py_evm(first: int) -> None:
@@ -117,7 +117,7 @@ def test_fresh_random_transactions_agree_with_py_evm(first: int) -> None:
         assert shown == other, json.dumps(case)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.skipif(get_oracle() is None or not FULL, reason="needs CHAINROOM_FULL=1 and tools/make_oracle.sh")
 def test_the_directed_cases_still_agree_with_the_specification() -> None:
     """The recorded results match the installed specification."""

@@ -17,7 +17,7 @@ from chain.theory.double_spend import compute_double_spend
 from chain.theory.selfish_mining import compute_growth, compute_revenue, compute_revenue_share
 from chain.theory.statistics import compute_share_z
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 RACES = [(0.1, 1, 0), (0.3, 4, 0), (0.3, 2, 1), (0.45, 3, 0), (0.49, 300, 0), (0.6, 3, 1), (0.3, 40, 0)]
 

@@ -86,7 +86,7 @@ def test_a_wrong_constant_does_not_move_the_expected_value(monkeypatch: pytest.M
     assert verdicts == ["outside"] * 4
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.skipif(not os.environ.get("CHAINROOM_FULL"), reason="needs CHAINROOM_FULL=1")
 @pytest.mark.parametrize(
     ("name", "attacker", "method", "mistake"),
@@ -148,7 +148,7 @@ STATISTICAL = [check for check in RANDOM if "propos" not in check.name]
 SOME = STATISTICAL[::3] if os.environ.get("CHAINROOM_FULL") else STATISTICAL[7::12]
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("check", SOME, ids=[check.name for check in SOME])
 def test_some_statistical_rows_hold_on_another_seed(check: Check) -> None:
     assert compute_row(check, build_bench(seed=23))["verdict"] == "ok"

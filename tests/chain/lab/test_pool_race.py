@@ -87,7 +87,7 @@ ROWS = [(600, False), (10, False), (2, False), (10, True), (1, True)]
 ALL_ROWS = [(interval_s, has_relay) for has_relay, rows in PUBLISHED_RACES.items() for interval_s in rows]
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize(("interval_s", "has_relay"), ALL_ROWS if IS_FULL else ROWS)
 def test_stale_rates_match_published_values(interval_s: float, has_relay: bool) -> None:
     """Within four standard errors: of the published count of 10 000 blocks, and of 5 % between networks."""

@@ -1,4 +1,4 @@
-"""The spread of blocks, compared with published measurements. The long forms are marked ``statistics``.
+"""The spread of blocks, compared with published measurements. The long forms are marked ``slow``.
 
 Sources: the shared workload W1 (SimBlock's settings of 2019: half of 600 nodes after 948–1001 ms, nine in ten after
 2160–2212 ms, all after about 4.6 s, over four seeds); Croman et al., "On Scaling Decentralized Blockchains" (2016),
@@ -22,10 +22,10 @@ from chain.units import SECOND
 INTERVAL_US = 600 * SECOND
 
 
-def statistics(test: Callable[..., None]) -> Callable[..., None]:
+def long_form(test: Callable[..., None]) -> Callable[..., None]:
     """Mark a long form, which runs only with CHAINROOM_FULL=1. Its short form always runs."""
     is_full = os.environ.get("CHAINROOM_FULL", "") == "1"
-    return pytest.mark.statistics(pytest.mark.skipif(not is_full, reason="CHAINROOM_FULL=1 runs it")(test))
+    return pytest.mark.slow(pytest.mark.skipif(not is_full, reason="CHAINROOM_FULL=1 runs it")(test))
 
 
 def spread_blocks(nodes: int, blocks: int, seed: int, **fields: object) -> list[Spread]:
@@ -58,7 +58,7 @@ def test_w1_propagation_in_a_small_run() -> None:
     assert abs(get_share_ms(spreads, 1000) / 4600 - 1) < 0.10
 
 
-@statistics
+@long_form
 @pytest.mark.parametrize("seed", [1, 2, 3, 4])
 def test_w1_propagation(seed: int) -> None:
     spreads = spread_2019(600, 1000, seed)
@@ -67,7 +67,7 @@ def test_w1_propagation(seed: int) -> None:
     assert abs(get_share_ms(spreads, 1000) / 4600 - 1) < 0.05
 
 
-@statistics
+@long_form
 def test_w1_fork_rate() -> None:
     """With many equal miners, the stale rate is about the mean arrival time divided by the interval:
 
@@ -84,7 +84,7 @@ def test_bitcoin_2015_propagation_in_a_small_run() -> None:
     assert abs(get_share_ms(spread_2015(6000, 3, 1), 500) / 8700 - 1) < 0.20
 
 
-@statistics
+@long_form
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_bitcoin_2015_propagation(seed: int) -> None:
     assert abs(get_share_ms(spread_2015(6000, 30, seed), 500) / 8700 - 1) < 0.20

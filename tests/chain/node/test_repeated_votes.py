@@ -62,7 +62,7 @@ def play(nodes: int, seed: int, is_weighted: bool = False, rules_version: int = 
     return run
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("is_weighted", [False, True])
 @pytest.mark.parametrize("nodes", [7, 12, 25])
 def test_a_quorum_fires_when_the_last_vote_that_it_needs_arrives(nodes, is_weighted) -> None:
@@ -80,7 +80,7 @@ def test_a_quorum_fires_when_the_last_vote_that_it_needs_arrives(nodes, is_weigh
             assert agent.fired_us == due_us
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("nodes", [7, 12])
 def test_they_do_not_stop_a_run_of_rules_version_7_either(nodes) -> None:
     for seed in SEEDS:

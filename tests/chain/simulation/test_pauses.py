@@ -15,7 +15,7 @@ from app.run.faults.verdict_words import describe_failures, describe_notes
 from chain.consensus.registry import PROTOCOLS
 from chain.units import SECOND
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEEDS = range(12) if IS_FULL else [0]

@@ -23,7 +23,7 @@ from tests.chain.trace.schedules import read_source
 from tests.helpers.resting_protocol import build_streamlet
 from tests.protocol_files import TUTORIAL
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEEDS = range(25) if IS_FULL else (0, 1)

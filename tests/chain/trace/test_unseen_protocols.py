@@ -13,7 +13,7 @@ from chainroom import check_protocol
 from tests.chain.lab.chaos.workshop import solve
 from tests.chain.trace.schedules import check_excerpt, hold, load, play, read_source
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 LATE_QUORUM = [hold("023", "013", 1, 3, 4.05), hold("03", "2", 1, 3)]
 """The votes of Simplex's first round arrive just after its timeout, and never at the next leader."""

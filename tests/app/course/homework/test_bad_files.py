@@ -35,7 +35,7 @@ def enlarge(run: dict) -> None:
     run["scenario"]["network"].update(nodes=20_000, degree=1000)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_bad_files_among_300_cost_only_their_rows(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(submissions, "MAX_SAVE_BYTES", 2**20)
     monkeypatch.setattr(submissions, "MAX_BYTES", 8 * 2**20)

@@ -27,7 +27,7 @@ from tests.helpers.own_lessons import OWN_EXAM
 from tests.helpers.web_player import wait
 from tests.released.releases import FILES
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 EXAM = list_exams()["exam-short-path"]

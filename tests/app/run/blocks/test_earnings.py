@@ -75,7 +75,7 @@ def read_pages(run, at_us):
     return +shown
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.crossing
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("protocol", PROTOCOLS)

@@ -103,7 +103,7 @@ def test_every_kind_of_fault_has_an_example():
     assert {fault.split()[0] for fault in FAULTS} == c.FAULTS.keys()
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("case", [*PROTOCOLS, "proof-of-authority aura"])
 @pytest.mark.parametrize("text", FAULTS)
 def test_each_side_does_what_is_said_of_it(case, text):
@@ -169,7 +169,7 @@ def test_the_narrator_describes_each_side_once(case, fault, sentences):
     assert [text for _, text in narrator.iter_sentences(run.now_us + 30 * SECOND)].count(sentences) == 1
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("case", ["tendermint", "raft", "snowman", "proof-of-authority"])
 @pytest.mark.parametrize("fault", ["partition half", "stop half"])
 def test_no_block_is_overdue_at_the_end_of_a_halt(case, fault):

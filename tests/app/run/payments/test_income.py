@@ -28,7 +28,7 @@ from tests.helpers.payer import PAYEE, Payer
 from tests.helpers.protocol_variants import VARIANTS
 from tests.helpers.random_faults import NODES, draw_faults
 
-pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
+pytestmark = [pytest.mark.slow, pytest.mark.crossing]
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEEDS = range(8) if IS_FULL else (1,)
 QUICK_WITHDRAWALS = {

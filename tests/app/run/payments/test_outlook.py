@@ -73,7 +73,7 @@ def test_every_kind_of_fault_has_an_example():
     assert FAULTS.keys() == c.FAULTS.keys()
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", CASES)
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_a_promised_time_is_kept(protocol, fault):
@@ -99,7 +99,7 @@ def test_a_promised_time_is_kept(protocol, fault):
         assert max(latenesses) < 12
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["partition n00", FAULTS["stop"][0]])
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_an_announced_outage_holds_the_payment_up_until_it_is_healed(protocol, fault):

@@ -9,7 +9,7 @@ from chain.economy.application import PlannedCall
 from chain.scenario import build, convert_scenario
 from chain.units import MINUTE, SECOND, NodeId, TimeUs
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 
 def play(name, people, minutes):

@@ -12,7 +12,7 @@ from app.views.explorer.transaction_history import build_history
 from app.views.wallet.payment_history import explain_payment
 from tests.helpers.payer import PAYEE, Payer
 
-pytestmark = pytest.mark.statistics
+pytestmark = pytest.mark.slow
 
 
 def is_shown_as_final(payer, payment):

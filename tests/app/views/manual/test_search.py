@@ -51,7 +51,7 @@ async def test_a_hit_names_its_page_and_shows_the_sentence(start_still):
         assert "Accounts and fees" in app.get_text()
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_beginning_of_a_title_finds_such_a_title_first():
     for opening, *sections in list(read_pages().values())[::4]:
         typed = opening.title[:-1]

@@ -46,7 +46,7 @@ def test_nothing_is_covered_and_actions_keep_their_order_at_every_height(protoco
             assert steps == sorted(steps)
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_a_timer_is_drawn_before_the_proposal_and_the_votes_that_follow_it() -> None:
     run = build(apply_settings(read_shipped_scenario("classroom"), ["consensus.protocol=tendermint"]), 7)
     run.run_until(TimeUs(22 * SECOND))

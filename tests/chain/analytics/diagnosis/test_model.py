@@ -81,7 +81,7 @@ def test_a_cause_that_the_previous_window_disputes_is_only_possible() -> None:
     assert model.judge_in_a_row(slow, slow).probability > 0.99
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_finds_faults_in_fresh_networks_with_few_false_alarms() -> None:
     model = read_models()["proof-of-work"]
     alarms = defaultdict[str, list[bool]](list)

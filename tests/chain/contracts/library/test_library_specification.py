@@ -69,7 +69,7 @@ def collect_cases(name: str) -> list[Case]:
     return list(cases.values())
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.skipif(get_oracle() is None, reason="needs tools/make_oracle.sh")
 @pytest.mark.parametrize("name", MODULES)
 def test_shipped_contracts_match_the_specification(name: str) -> None:

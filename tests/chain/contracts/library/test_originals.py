@@ -20,7 +20,7 @@ from tests.helpers.theory.lending import RAY
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
 PLACE = Path(os.environ.get("CHAINROOM_ORIGINALS") or CACHE / "chainroom" / "originals")
 pytestmark = [
-    pytest.mark.statistics,
+    pytest.mark.slow,
     pytest.mark.skipif(not PLACE.exists(), reason="needs tools/fetch_originals.sh"),
 ]
 FULL = bool(os.environ.get("CHAINROOM_FULL"))

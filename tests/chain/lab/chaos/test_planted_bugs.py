@@ -27,13 +27,13 @@ def test_there_are_bugs_in_every_package() -> None:
     assert {bug["file"].split("/")[0] for bug in BUGS.values()} >= packages
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 def test_the_other_process_has_its_own_hash_seed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYTHONHASHSEED", "1")
     assert "replay: in another process" in find_failure(SEED, "digest-depends-on-the-order-of-a-set")
 
 
-@pytest.mark.statistics
+@pytest.mark.slow
 @pytest.mark.skipif(not os.environ.get("CHAINROOM_FULL"), reason="takes minutes: set CHAINROOM_FULL=1")
 def test_finds_nine_bugs_in_ten_and_none_in_the_engine_as_it_is() -> None:
     assert find_failure(SEED) == ""
