@@ -33,11 +33,13 @@ from app.views.wallet.scheduled_payments import Schedule
 from app.web.hosted import HostedSet
 from app.web.web_lesson import WebLesson
 from chain.ledger.actions import Transfer
+from chain.replay import Replay
 from chain.simulation.signer import Signer
 from chain.units import COIN, SECOND
 from chain.wallet.address import decode_address, encode_address
 from chain.wallet.payment_link import PaymentLink, parse_link
 from tests.released.releases import CLASS_KEY, FILES, list_having, read_json
+from tests.released.stored_runs import DISTINCT_RUNS, REPEATED_RUNS, STORED_RUNS, StoredRun
 
 pytestmark = pytest.mark.slow
 
@@ -71,12 +73,23 @@ def list_entries(name: str) -> list[Any]:
     ]
 
 
-@pytest.mark.parametrize(("release", "name", "digest"), list_entries("digests.json"))
+def list_saves(runs: list[StoredRun]) -> list[Any]:
+    return [pytest.param(run.release, run.name, run.digest, id=run.id) for run in runs]
+
+
+@pytest.mark.parametrize(("release", "name", "digest"), list_saves(STORED_RUNS if IS_FULL else DISTINCT_RUNS))
 def test_a_released_save_replays_to_its_digest(chainroom: Any, name: str, digest: str) -> None:
     result = chainroom(f"replay '{name}' --verify --json")
     assert result.exit_code == 0, result.output
     output = json.loads(result.stdout)
     assert (output["verified"], output["digest"]) == (True, digest)
+
+
+@pytest.mark.parametrize(("release", "name", "digest"), list_saves(REPEATED_RUNS))
+def test_a_save_of_a_run_that_is_replayed_from_an_earlier_release_opens(files: Path, name: str, digest: str) -> None:
+    replay = Replay(Saves(files / "home/saves").read(name))
+    replay.check_comparable()
+    assert replay.document.digest == digest
 
 
 @pytest.mark.parametrize("release", list_having("home"))
