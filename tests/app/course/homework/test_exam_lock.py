@@ -133,28 +133,32 @@ def hand_in(desk: Desk, files: dict[str, bytes]) -> None:
         desk.grade_next()
 
 
-def list_outputs(files: dict[str, bytes], code: str) -> list[object]:
+def list_outputs(files: dict[str, bytes], code: str, lessons: tuple[str, ...]) -> list[object]:
     """Return all that a desk without the key shows and writes, under many choices."""
     desk = Desk("https://example.org/")
     hand_in(desk, files)
     outputs: list[object] = []
     for class_list in (b"", CLASS):
         desk.set_list("class.csv", class_list)
-        for lessons in ((), (EXAM.name,), (TASK,), ("merkle",), ("merkle", EXAM.name)):
-            for chosen in ("", code, "none", "k7"):
-                desk.choices = Choices(lessons, code=chosen, keys=(code, code.partition("_")[0], ""), opened=0)
-                kinds = ["grades", "misconceptions", *(["marks"] if desk.describe().get("marksFiles") else [])]
-                outputs += [desk.describe(), *map(desk.build_file, kinds)]
+        for chosen in ("", code, "none", "k7"):
+            desk.choices = Choices(lessons, code=chosen, keys=(code, code.partition("_")[0], ""), opened=0)
+            kinds = ["grades", "misconceptions", *(["marks"] if desk.describe().get("marksFiles") else [])]
+            outputs += [desk.describe(), *map(desk.build_file, kinds)]
     desk.close()
     return outputs
 
 
-def test_nothing_at_a_locked_desk_depends_on_the_answer() -> None:
+@pytest.mark.parametrize(
+    "lessons",
+    [(), (EXAM.name,), (TASK,), ("merkle",), ("merkle", EXAM.name)],
+    ids=["nothing", "exam", "task", "lesson", "lesson and exam"],
+)
+def test_nothing_at_a_locked_desk_depends_on_the_answer(lessons: tuple[str, ...]) -> None:
     code, _ = make_timed_code(OPENS_S)
     ana = Student("Ana Ruiz", code).write()
     others = {"b.json": play_homework(ana, "merkle"), "c.json": play_homework(Student("Ana Ruiz", "k7").write(), TASK)}
     right, wrong = ({"a.json": play_homework(ana, TASK, is_careless=errs)} | others for errs in (False, True))
-    assert list_outputs(right, code) == list_outputs(wrong, code)
+    assert list_outputs(right, code, lessons) == list_outputs(wrong, code, lessons)
 
 
 def test_a_locked_exam_does_not_pass_for_lessons_that_were_handed_in(desk: Desk) -> None:
