@@ -7,7 +7,6 @@ Where an example is a whole run or a long sequence, the profile ``stories`` has 
 
 import asyncio
 import gc
-import inspect
 import os
 import pickle
 import re
@@ -44,6 +43,7 @@ from chain.consensus.registry import PROTOCOLS
 from chain.crypto import signatures
 from tests.helpers import watchdog
 from tests.helpers.forked import fork_command
+from tests.helpers.tiers import TIERS, find_tier, is_tier_only
 from tests.released.releases import FILES
 
 if TYPE_CHECKING:
@@ -76,13 +76,10 @@ settings.load_profile("chainroom")
 if not IS_SEARCH:  # Hypothesis would read all imported source for numbers and texts to try, so examples would vary
     providers._get_local_constants = lambda: providers._local_constants
 
-TIERS = ("e2e", "ui", "slow", "numba", "quick")
-"""Each test is in one of these, described in pyproject.toml. They start in this order, the longest first."""
 MANY_CASES = 50
 """A file with so many slow cases starts early in its tier. At the end, the other workers would wait for it."""
-E2E_FIXTURES = {"serve", "start_node", "open_page", "run_node", "site", "site_zip", "solidity_cache"}
-E2E_MODULES = {"pexpect", "distributed"}
-SLOW_TESTS = set(Path(__file__).with_name("slow_tests.txt").read_text(encoding="utf-8").splitlines())
+TIMES = os.environ.pop("CHAINROOM_TIMES", None)
+"""The file in which ``.ci/run`` collects the tests' times. Workers don't inherit it, or each would count twice."""
 LACKING = {
     "/dev/fd": {"win32"},
     "/dev/full": {"win32", "darwin"},
@@ -113,22 +110,6 @@ if sys.platform == "darwin":
     fcntl.F_FULLFSYNC = -1  # the program then falls back on os.fsync, which tests replace to fill the disk
 
 
-def find_tier(test: pytest.Function) -> str:
-    """Return the tier that a test is marked with, or else the one that follows from what it needs and costs."""
-    markers = list(test.iter_markers())
-    if tier := next((marker.name for marker in markers if marker.name in TIERS), ""):
-        return tier
-    reasons = " ".join(marker.kwargs.get("reason", "") for marker in markers)
-    if "Vyper" in reasons or E2E_FIXTURES & set(test.fixturenames) or E2E_MODULES & set(vars(test.module)):
-        return "e2e"
-    if inspect.iscoroutinefunction(test.function):  # it drives a running application or server
-        return "e2e" if "server" in test.path.parts else "ui"
-    if "`fast`" in reasons:
-        return "numba"
-    is_slow = test.nodeid.partition("[")[0] in SLOW_TESTS and not os.environ.get("CHAINROOM_ANY_COST")
-    return "slow" if is_slow else "quick"
-
-
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
     """Mark each test with its tier and event loop, and start with the files of the slow tiers.
@@ -144,6 +125,8 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
         for test in tests:
             tiers.append(find_tier(test))
             test.add_marker(tiers[-1])
+            if is_tier_only(test.nodeid):
+                test.add_marker("tier_only")
             if "chromium" in test.fixturenames:
                 test.add_marker(pytest.mark.asyncio(loop_scope="module"), append=False)
         is_short = tiers.count("slow") < MANY_CASES
@@ -180,6 +163,13 @@ def pytest_make_collect_report() -> Generator[None, pytest.CollectReport, pytest
     report = yield
     fail_unexpected_skip(report)
     return report
+
+
+def pytest_runtest_logreport(report: pytest.TestReport) -> None:
+    """Note the milliseconds of each phase of a test, with its file."""
+    if TIMES:
+        with open(TIMES, "a", encoding="utf-8") as times:
+            print(round(1000 * report.duration), report.fspath, file=times)
 
 
 STDERR = pytest.StashKey[int]()

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.conftest import SLOW_TESTS
+from tests.helpers.tiers import SLOW_TESTS
 from tools.check_chaos import RUNS, is_as_expected
 from tools.check_tag import find_problem
 from tools.find_slow_tests import GUARDS
@@ -68,11 +68,12 @@ def test_the_workflow_checks_the_source_as_the_local_script_does() -> None:
 @pytest.mark.needs("Unix shells")
 def test_a_failed_stage_stops_at_its_error_and_cancels_no_other() -> None:
     stages = "stage_one() { false; echo too far; }; stage_two() { echo reached; }"
-    script = f"set -euo pipefail; source .ci/stages; {stages}; run_stages one two"
+    steps = "run_part one stage_one; run_part two stage_two; CHAINROOM_TIMES= print_times; exit $exit_code"
+    script = f"set -euo pipefail; source .ci/parts; {stages}; {steps}"
     done = subprocess.run(["bash", "-c", script], cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 1
     assert "too far" not in done.stdout
-    assert re.search(r"reached\n\none +FAILED +\d+ s\ntwo +passed +\d+ s\n$", done.stdout)
+    assert re.search(r"reached\n\none +FAILED +\d+ s\ntwo +passed +\d+ s\ntotal +\d+ s\n$", done.stdout)
 
 
 @pytest.mark.needs("Unix shells")
