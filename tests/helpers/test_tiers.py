@@ -25,7 +25,7 @@ def test_pytest_leaves_out_what_is_listed_and_reports_each_time_once(tmp_path):
     assert phases == [unlisted] * len(("setup", "call", "teardown"))
 
 
-def test_a_new_test_and_a_new_case_run_by_default():
+def test_a_new_test_runs_and_so_does_a_new_case_unless_its_function_is_listed():
     case = min(test for test in TIER_ONLY if "[" in test)
     function = min(test for test in TIER_ONLY if "[" not in test)
     assert is_tier_only(case)
