@@ -17,7 +17,7 @@ from typing import Final
 
 ROOT: Final = Path(__file__).resolve().parents[1]
 LOCK: Final = ROOT / "requirements.lock"
-PYTHONS: Final = ("3.13", "3.14", "3.15")
+PYTHONS: Final = ("3.14", "3.15")
 SYSTEMS: Final = {
     "Linux x86-64": (
         "linux",

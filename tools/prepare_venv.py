@@ -13,7 +13,7 @@ PROJECT = Path(__file__).resolve().parents[1]
 ENVIRONMENT = PROJECT / ".venv"
 PROGRAMS = ENVIRONMENT / ("Scripts" if sys.platform == "win32" else "bin")
 PYTHON = str(PROGRAMS / "python")
-IS_PYTHON_TOO_OLD = sys.version_info < (3, 13)
+IS_PYTHON_TOO_OLD = sys.version_info < (3, 14)
 CREATE = [sys.executable, "-m", "venv", "--clear", str(ENVIRONMENT)]
 ADD_PIP = [PYTHON, "-m", "ensurepip", "--default-pip"]
 
@@ -49,7 +49,7 @@ def is_worth_keeping() -> bool:
     if pips_folder is None:
         return is_installed()
     is_own = ENVIRONMENT.resolve() in pips_folder.parents
-    return is_own and succeeds(PYTHON, "-c", "import sys; sys.exit(sys.version_info < (3, 13))")
+    return is_own and succeeds(PYTHON, "-c", "import sys; sys.exit(sys.version_info < (3, 14))")
 
 
 def check_folder() -> None:
@@ -63,7 +63,7 @@ def check_python() -> None:
     if IS_PYTHON_TOO_OLD:
         found = f"{sys.version_info.major}.{sys.version_info.minor}"
         advice = "install it from python.org, and repeat the command"
-        sys.exit(f"chainroom needs Python 3.13 or newer, not {found}: {advice}.")
+        sys.exit(f"chainroom needs Python 3.14 or newer, not {found}: {advice}.")
 
 
 def choose_preparation() -> "list[str] | None":

@@ -57,7 +57,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { system: ubuntu-latest, python: "3.13" }
+          - { system: ubuntu-latest, python: "3.14" }
           - { system: ubuntu-latest, python: "3.15" }
           - { system: macos-latest, python: "3.14" }
           - { system: windows-latest, python: "3.14" }

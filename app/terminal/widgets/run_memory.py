@@ -4,9 +4,9 @@ An attribute that is declared as ``OfRun[...]`` then returns to the default of i
 run's, such as the open tab or a typed text, is declared as usual, and stays.
 """
 
+from annotationlib import Format, get_annotations
 from collections.abc import Iterator
 from functools import cache, cached_property
-from inspect import get_annotations
 from typing import Final, get_origin
 
 from textual.containers import VerticalScroll
@@ -45,7 +45,8 @@ def _list_remembered(kind: type) -> tuple[str, ...]:
 
 
 def _iter_types(kind: type) -> Iterator[tuple[str, object]]:
-    yield from get_annotations(kind).items()
+    """Yield the declared types. A name that is imported only for type checkers stays unresolved."""
+    yield from get_annotations(kind, format=Format.FORWARDREF).items()
     for name, value in vars(kind).items():
         if isinstance(value, cached_property):
-            yield name, get_annotations(value.func).get("return")
+            yield name, get_annotations(value.func, format=Format.FORWARDREF).get("return")

@@ -31,7 +31,7 @@ function Installation() {
     "details",
     { class: "door" },
     h("summary", null, "Install it"),
-    h("p", null, "With Python 3.13 or newer, one line installs it and starts it in a terminal."),
+    h("p", null, "With Python 3.14 or newer, one line installs it and starts it in a terminal."),
     h("p", null, "Next time, run only the part after the last &&. The whole line also upgrades it."),
     Object.entries(INSTALL).map(drawLine),
   );
