@@ -83,7 +83,7 @@ TABLES: Final[dict[str, type[msgspec.Struct]]] = {
 
 def build_pages() -> dict[Path, str]:
     """Return the pages and their content."""
-    tables = "".join(map(build_table, TABLES, TABLES.values()))
+    tables = "".join(map(build_table, TABLES, TABLES.values(), strict=True))
     others = [kind for kind in get_args(Command) if kind not in FAULTS.values()]
     pages = {DOCS / "scenarios.md": INTRODUCTION + tables + build_commands("[[event]]", others)}
     pages[DOCS / "scenarios.md"] += "\nFor the remaining commands, see [Faults](faults.md).\n"

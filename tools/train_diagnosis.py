@@ -123,7 +123,7 @@ def fit(windows: Windows) -> ProtocolModel:
 
 def apply_model(model: ProtocolModel, windows: Windows) -> tuple[Array, Array]:
     """Return the model's cause for each row, and whether it is confidently wrong."""
-    outputs = list(map(model.judge_in_a_row, windows.previous.tolist(), windows.values.tolist()))
+    outputs = list(map(model.judge_in_a_row, windows.previous.tolist(), windows.values.tolist(), strict=True))
     is_wrong = [
         output.cause not in (HEALTHY, cause, ALSO_TRUE.get(fault)) and (output.probability or 0) > CONFIDENT
         for output, cause, fault in zip(outputs, windows.causes, windows.faults, strict=True)

@@ -8,8 +8,9 @@ the lesson began. Lessons come from other people, so conditions are interpreted 
 import ast
 import operator
 import re
+from annotationlib import Format
 from collections.abc import Callable
-from functools import lru_cache
+from functools import lru_cache, partial
 from inspect import signature
 from typing import Any, Final, cast
 
@@ -166,13 +167,17 @@ def _compile(node: ast.expr) -> Expression:
         case ast.Compare() if all(type(comparison) in _OPERATORS for comparison in node.ops):
             comparisons = [_OPERATORS[type(comparison)] for comparison in node.ops]
             operands = [_compile(operand) for operand in (node.left, *node.comparators)]
-            return _apply(lambda *values: all(map(operator.call, comparisons, values, values[1:])), operands)
+            return _apply(partial(_compare_in_turn, comparisons), operands)
     allowed = "numbers, texts, measurements, + - * /, comparisons, and, or, not"
     sentence = (
         f"A condition can't contain {quote_value(ast.unparse(node))}. "
         "It can have numbers, texts, measurements, + - * /, comparisons, 'and', 'or' and 'not'."
     )
     raise InvalidInput("condition", ast.unparse(node), allowed, sentence=sentence)
+
+
+def _compare_in_turn(comparisons: list[Callable[..., Any]], *values: Any) -> bool:
+    return all(map(operator.call, comparisons, values[:-1], values[1:], strict=True))
 
 
 def _compile_call(name: str, arguments: list[Expression]) -> Expression:
@@ -187,10 +192,11 @@ def _compile_call(name: str, arguments: list[Expression]) -> Expression:
         sentence = f"There is no measurement {quote_value(name)}. {offer}" if offer else ""
         raise InvalidInput("measurement", name, allowed, sentence=sentence)
     measure = measurements[name]
+    form = signature(measure, annotation_format=Format.FORWARDREF)
     try:
-        signature(measure).bind(None, *arguments)
+        form.bind(None, *arguments)
     except TypeError:
-        parameters = ", ".join(list(signature(measure).parameters)[1:])
+        parameters = ", ".join(list(form.parameters)[1:])
         sentence = f"The number of arguments of {name} can't be {len(arguments)}. Write {name}({parameters})."
         raise InvalidInput(
             f"number of arguments of {name}", len(arguments), f"{name}({parameters})", sentence=sentence

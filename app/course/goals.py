@@ -6,8 +6,9 @@ evaluates it again in a re-executed run.
 """
 
 import re
+from annotationlib import Format
 from collections.abc import Callable, Mapping
-from inspect import signature
+from inspect import Parameter, signature
 from typing import Final
 
 from app.course.conditions import evaluate, fill_template
@@ -38,12 +39,16 @@ GOALS: Final[Mapping[str, Callable[..., str]]] = {
 }
 
 
+def _get_parameters(name: str) -> Mapping[str, Parameter]:
+    return signature(GOALS[name], annotation_format=Format.FORWARDREF).parameters
+
+
 def read_defaults(goal: Goal) -> dict[str, object]:
     """Return the parameters that a goal may have, with their defaults. Raises InvalidInput if it doesn't exist."""
     name = goal.get("is", "")
     if not isinstance(name, str) or name not in GOALS:
         raise InvalidInput("goal.is", name, choices=GOALS, is_key=True)
-    parameters = signature(GOALS[name]).parameters.values()
+    parameters = _get_parameters(name).values()
     own = (parameter for parameter in parameters if parameter.kind != parameter.KEYWORD_ONLY)
     return {parameter.name: parameter.default for parameter in own if parameter.default is not parameter.empty}
 
@@ -69,7 +74,7 @@ def read_parameter(goal: Goal, key: str) -> str | int | Boxes:
 
 def is_personal(goal: Goal) -> bool:
     """Return whether each person in a class can reach a goal."""
-    return "node" in signature(GOALS[str(goal["is"])]).parameters
+    return "node" in _get_parameters(str(goal["is"]))
 
 
 def evaluate_goal(goal: Goal, world: World, since_us: TimeUs, at_us: TimeUs, **owner: int) -> str:

@@ -84,7 +84,7 @@ def _read(item: Any, form: Any) -> Any:
     forms = form * len(item) if len(form) == 1 else form
     if not isinstance(item, list) or len(item) != len(forms):
         raise ValueError(f"a list of {len(forms)} items is needed" if len(form) > 1 else "a list is needed")
-    return tuple(map(_read, item, forms))
+    return tuple(map(_read, item, forms, strict=True))
 
 
 def read_field(name: str, item: Any) -> Any:

@@ -191,7 +191,7 @@ class _MemoryReader:
     def decode(self, kind: AbiType, word: int) -> Any:
         """Return the value that a word is, or points to. Raises InvalidEncoding."""
         if isinstance(kind, Tuple):
-            return tuple(map(self.decode, kind.items, self._read_words(word, len(kind.items))))
+            return tuple(map(self.decode, kind.items, self._read_words(word, len(kind.items)), strict=True))
         if isinstance(kind, Array) and kind.length >= 0:
             return tuple(self.decode(kind.item, item) for item in self._read_words(word, kind.length))
         if isinstance(kind, Elementary) and not is_dynamic(kind):

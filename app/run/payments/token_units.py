@@ -49,7 +49,7 @@ def distinguish_from_coin(token: Token) -> Token:
 def are_alike(symbol: str, other: str) -> bool:
     """Return whether one symbol may be taken for the other. In doubt it may, which only makes a unit longer."""
     return any(
-        len(first) == len(second) and all(map(_are_confusable, first, second))
+        len(first) == len(second) and all(map(_are_confusable, first, second, strict=True))
         for first, second in product(list_shapes(symbol), list_shapes(other))
     )
 

@@ -161,7 +161,7 @@ def _get_commands(one: Future, other: Future) -> tuple[list[_Command], list[_Com
 def _count_same_commands(one: Future, other: Future) -> int:
     """Return how many commands come before the first difference."""
     ours, theirs = _get_commands(one, other)
-    differences = compress(count(), map(ne, ours, theirs))
+    differences = compress(count(), map(ne, ours, theirs, strict=False))
     return next(differences, min(len(ours), len(theirs)))
 
 

@@ -87,7 +87,8 @@ class TakenNames:
 
     def is_taken(self, stem: str, ending: str) -> bool:
         """Return whether a stem looks like one of the names when it has an ending: none, or a space and a number."""
-        joined = map(add, _list_skeletons(stem), _list_skeletons(ending))  # both are cached, unlike the whole
+        # Both are cached, unlike the whole.
+        joined = map(add, _list_skeletons(stem), _list_skeletons(ending), strict=True)
         return not self._skeletons.isdisjoint(enumerate(joined))
 
 

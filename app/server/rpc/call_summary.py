@@ -102,7 +102,7 @@ def _format_value(kind: AbiType, value: Any) -> str:
     if isinstance(kind, Array):
         text = f"[{', '.join(_format_value(kind.item, part) for part in value[:MAX_VALUE_CHARACTERS])}]"
     elif isinstance(kind, Tuple):
-        text = f"({', '.join(map(_format_value, kind.items, value))})"
+        text = f"({', '.join(map(_format_value, kind.items, value, strict=True))})"
     elif kind.kind == "address":
         text = encode_ethereum_address(value)
     elif isinstance(value, bytes):

@@ -90,7 +90,7 @@ def _find_changes(row: list[Any], x: int, strip: Strip) -> "Iterator[tuple[int, 
     cells: list[Any] = []
     for text, style, _ in strip:
         cells += zip(text, repeat(style))
-    changed = [*compress(range(x, end), map(ne, cells, row[x:end]))]
+    changed = [*compress(range(x, end), map(ne, cells, row[x:end], strict=False))]
     row[x:end] = cells
     if changed:
         edges = [(end + 1, start) for end, start in pairwise(changed) if start - end > GAP]

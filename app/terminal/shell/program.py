@@ -43,6 +43,7 @@ from app.terminal.shell.window_focus import WindowFocus
 from app.terminal.widgets.internals import (
     BaseApp,
     ChopsUpdate,
+    allow_unresolved_annotations,
     disable_markup,
     get_key_name,
     keep_numbers_on_one_line,
@@ -96,6 +97,7 @@ class Program(BaseApp):
     """
 
     def __init__(self, saves: "Callable[[], Saves] | None" = None, ascii_glyphs: bool = False) -> None:
+        allow_unresolved_annotations()
         disable_markup()
         keep_numbers_on_one_line()
         super().__init__()

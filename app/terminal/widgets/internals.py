@@ -10,12 +10,16 @@ import re
 import signal
 import sys
 from abc import abstractmethod
+from annotationlib import Format
 from collections.abc import Iterable
 from contextlib import suppress
+from functools import partial
+from inspect import signature
 from typing import Any, Final
 from weakref import WeakKeyDictionary
 
 import rich._wrap
+import textual._callback
 from rich.color import ColorSystem
 from rich.console import Console
 from rich.text import Text
@@ -276,6 +280,14 @@ class BaseApp(App[None]):
         self.bell()
         self._exit_renderables.append(Text(self.describe_crash(self._exception)))
         self._close_messages_no_wait()
+
+
+def allow_unresolved_annotations() -> None:
+    """Let a callback's annotations use names that are imported only for type checkers.
+
+    Textual counts the parameters of each handler and callback with ``signature``, which by default evaluates them.
+    """
+    textual._callback.signature = partial(signature, annotation_format=Format.FORWARDREF)  # type: ignore[attr-defined]
 
 
 def is_closing(node: DOMNode) -> bool:

@@ -47,7 +47,7 @@ class Replay(NamedTuple):
             lines=self._build_lines(stop),
             call=call,
             waiting=tuple(f"{self.function}, call {outer + 1}: waits" for outer in stop.waiting),
-            stops=tuple(map(build_mark, range(len(self.stops)), self.stops)),
+            stops=tuple(map(build_mark, range(len(self.stops)), self.stops, strict=True)),
         )
 
     def _is_thief(self, stop: Stop) -> bool:

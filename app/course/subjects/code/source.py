@@ -168,7 +168,7 @@ class Subject(BaseSubject, frozen=True):
             call=call,
             lines=tuple(listing.iter_lines(stop.function, statements, stop)),
             waiting=tuple(f"{names[outer]}, call {outer + 1}: waits" for outer in stop.waiting),
-            stops=tuple(map(build_mark, range(len(stops)), stops)),
+            stops=tuple(map(build_mark, range(len(stops)), stops, strict=True)),
         )
 
 

@@ -27,7 +27,7 @@ class Subject(Plan, frozen=True):
             raise InvalidInput("holders", self.holders[0].label, "at least one without 'if_involved'")
         if shown != self.holders:
             return Subject.build(replace(self, holders=shown), moment)
-        holders = tuple(map(scene.build_holder, self.ordered_holders, self._list_slots()))
+        holders = tuple(map(scene.build_holder, self.ordered_holders, self._list_slots(), strict=True))
         controls = tuple(scene.iter_controls())
         return FlowsFigure(
             sentence=scene.describe(),

@@ -141,7 +141,7 @@ class ContractForm(Vertical):
         if is_other_subject:
             self._about = (subject,)
             self.answer("")
-        if len(functions) == len(self.functions) and all(map(is_, functions, self.functions)):
+        if len(functions) == len(self.functions) and all(map(is_, functions, self.functions, strict=True)):
             if is_other_subject:
                 self._renew_hints()
             return

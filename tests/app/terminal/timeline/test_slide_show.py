@@ -77,7 +77,7 @@ def put_slides(app: Any, *locations: Location) -> None:
     """Give the run a caption for each location, all at the moment on screen, and present them."""
     session = app.run_shown
     marks = [Bookmark(session.cursor_us, f"Slide {number}", NOTE) for number in range(len(locations) + 1)]
-    session.bookmarks.replace_all([marks[0], *map(put_location, marks[1:], locations)])
+    session.bookmarks.replace_all([marks[0], *map(put_location, marks[1:], locations, strict=True)])
     session.bookmarks.slide = marks[0]
 
 

@@ -6,7 +6,7 @@ import importlib
 import inspect
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import pytest
 from rich.color import ColorSystem
@@ -22,6 +22,9 @@ from textual.worker import WorkerState
 
 from app.terminal.widgets import internals
 from tests.app.conftest import Stage
+
+if TYPE_CHECKING:
+    from app.run.session import Session
 
 INTERNALS = Path(internals.__file__)
 PACKAGE = INTERNALS.parents[2]
@@ -190,6 +193,18 @@ async def test_reads_the_title_and_the_painted_lines_of_a_widget(monkeypatch: py
         await pilot.pause()
         assert internals.get_border_title(label) == "[i]title"
         assert internals.render_screen(label.screen)[0].text.strip() == "[b]memo"
+
+
+async def test_a_callback_may_name_a_type_that_is_not_imported(start_still) -> None:
+    called = []
+
+    def note(session: Session) -> None:
+        called.append(session)
+
+    async with start_still(views=("network",)) as (app, pilot):
+        app.call_later(note, app.session)
+        await pilot.pause()
+        assert called == [app.session]
 
 
 async def test_a_failed_paint_leaves_the_compositor_all_its_widgets(start_still, monkeypatch) -> None:
