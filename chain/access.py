@@ -116,7 +116,7 @@ class Access:
         }
         self._sealed = self._get_sealed_nodes()
 
-    def copy(self) -> "Access":
+    def copy(self) -> Access:
         """Return an independent copy. Immutable parts are shared."""
         other = copy(self)
         other._changes = self._changes.copy()

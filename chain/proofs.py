@@ -160,7 +160,7 @@ def _to_texts(parts: tuple[bytes, ...] | list[bytes]) -> tuple[str, ...]:
     return tuple(part.hex() for part in parts)
 
 
-def _format(amount: int, proof: "TransactionProof | BalanceProof") -> str:
+def _format(amount: int, proof: TransactionProof | BalanceProof) -> str:
     return format_amount(amount, coin_decimals=proof.decimals or COIN_DECIMALS)
 
 
@@ -195,7 +195,7 @@ def describe_proven(document: object) -> str:
             return f"{proof.address} {owns} in the state after {where}."
         signed = decode(SignedTransaction, bytes.fromhex(proof.transaction))
         has_paid = not proof.receipt or decode(Receipt, bytes.fromhex(proof.receipt)).is_success
-    except (InvalidInput, ValueError):
+    except InvalidInput, ValueError:
         return "Nothing, because the proof cannot be read."
     tail = f", with {len(proof.headers)} more on top of it" if proof.headers else ""
     sender = encode_address(signed.sender)

@@ -199,7 +199,7 @@ class Replay:
             scenario = scenarios.convert_scenario(self.document.scenario, version)
             self.simulation = scenarios.build(scenario, self.document.seed, rules_version=version)
             self._short = _read_hex(self.document.digests.short)
-        except (MissingProtocol, InvalidProtocol):
+        except MissingProtocol, InvalidProtocol:
             raise
         except (ChainroomError, ValueError) as error:
             self.check_comparable()

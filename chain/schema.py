@@ -225,7 +225,7 @@ class Incomplete:
             raise AlreadyReported
         return getattr(self._kind, name).__get__(self)
 
-    def map_values(self, change: Callable[[Any], Any]) -> "Incomplete":
+    def map_values(self, change: Callable[[Any], Any]) -> Incomplete:
         """Return a copy in which a function has changed each valid field."""
         return Incomplete(self._kind, {name: change(value) for name, value in self._values.items()})
 

@@ -170,13 +170,13 @@ class TomlReader:
     # Lines -------------------------------------------------------------------------------------------------------
 
     @cached_property
-    def _statements(self) -> "list[Statement]":
+    def _statements(self) -> list[Statement]:
         from chain.toml_statements import list_statements  # valid files don't need its patterns
 
         return list_statements(self._text)
 
     @cached_property
-    def _locations(self) -> "dict[str, Location]":
+    def _locations(self) -> dict[str, Location]:
         return {key: location for statement in self._statements for key, location in statement.locations.items()}
 
     def _find_line(self, key: str) -> int:
@@ -235,7 +235,7 @@ class TomlReader:
             self.add(Mistake("", f"This line can't be read ({reason}). {advice}"), line or 1)
             raise AlreadyReported from None
 
-    def _replace_unparsed(self, statement: "Statement") -> str:
+    def _replace_unparsed(self, statement: Statement) -> str:
         """Note a statement that can't be parsed. Return one that can, or nothing if not even its key is clear."""
         replacement = f"{statement.written_key} = {UNPARSED}"
         if _find_syntax_error(replacement):
@@ -300,7 +300,7 @@ def _find_syntax_error(text: str) -> str:
     return ""
 
 
-def _explain_syntax(statement: "Statement", requirement: str = "") -> str:
+def _explain_syntax(statement: Statement, requirement: str = "") -> str:
     """Say how to correct a statement. It isn't quoted: the file may hold passwords, and be given by mistake."""
     if any(token.kind == "typographic" for token in statement.tokens) and statement.key:
         return 'has curly quotes. Use straight quotes, "like this"'

@@ -40,7 +40,7 @@ class Budget:
 
     __slots__ = ("limit", "outer", "spent")
 
-    def __init__(self, limit: int, outer: "Budget | None") -> None:
+    def __init__(self, limit: int, outer: Budget | None) -> None:
         self.limit = limit
         self.outer = outer
         self.spent = 0

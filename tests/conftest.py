@@ -352,7 +352,7 @@ page_fixture = pytest_asyncio.fixture(loop_scope="module")
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def chromium() -> AsyncIterator["Browser"]:
+async def chromium() -> AsyncIterator[Browser]:
     """The browser that the tests of a file share."""
     from playwright.async_api import async_playwright, expect
 
@@ -369,13 +369,13 @@ async def chromium() -> AsyncIterator["Browser"]:
 
 
 @page_fixture
-async def open_page(chromium: "Browser") -> AsyncIterator[OpenPage]:
+async def open_page(chromium: Browser) -> AsyncIterator[OpenPage]:
     """``await open_page(PHONE)`` opens an empty page for another visitor, who shares no storage, cookies or cache with
     any other. An error in a script fails the test.
     """
     mistakes = []
 
-    async def open_as(device: dict[str, object] = PHONE) -> "Page":
+    async def open_as(device: dict[str, object] = PHONE) -> Page:
         page = await (await chromium.new_context(reduced_motion="reduce", **device)).new_page()
         page.set_default_timeout(PATIENCE_MS)
         page.on("pageerror", mistakes.append)
@@ -390,13 +390,13 @@ async def open_page(chromium: "Browser") -> AsyncIterator[OpenPage]:
 
 
 @page_fixture
-async def phone(open_page: OpenPage) -> "Page":
+async def phone(open_page: OpenPage) -> Page:
     """An empty page of 390×844 with touch input."""
     return await open_page(PHONE)
 
 
 @page_fixture
-async def desktop(open_page: OpenPage) -> "Page":
+async def desktop(open_page: OpenPage) -> Page:
     """An empty page of 1280×800."""
     return await open_page(DESKTOP)
 

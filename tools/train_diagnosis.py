@@ -59,7 +59,7 @@ class Windows(NamedTuple):
     values: Array
     previous: Array
 
-    def select(self, is_chosen: Array) -> "Windows":
+    def select(self, is_chosen: Array) -> Windows:
         return Windows(*(column[is_chosen] for column in self))
 
 

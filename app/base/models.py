@@ -344,7 +344,7 @@ class NamedValue(NamedTuple):
     """Whether to show a ``?`` hint."""
     entity: Any = None
     """The entity that enter opens."""
-    why: "Explanation | None" = None
+    why: Explanation | None = None
     """What ``?`` says."""
     whole: str = ""
     """What ``y`` copies if ``value`` is shortened. ``app/run/address_fields.py`` sets it for addresses."""

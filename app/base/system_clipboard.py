@@ -83,7 +83,7 @@ def _ask_process(task: str, given: bytes) -> bytes | None:
     return None if process.returncode else answer or b""
 
 
-def _kill(process: "subprocess.Popen[bytes]") -> None:
+def _kill(process: subprocess.Popen[bytes]) -> None:
     """End a process, and the tool for which it waits."""
     if sys.platform != "win32":
         with suppress(OSError):

@@ -208,7 +208,7 @@ def get_state() -> GlobalOptions:
     return click.get_current_context().find_root().ensure_object(GlobalOptions)
 
 
-def open_saves(state: GlobalOptions | None = None) -> "Saves":
+def open_saves(state: GlobalOptions | None = None) -> Saves:
     """Open the folder of saved runs. Notices go to standard error."""
     from app.base.storage.paths import get_saves, get_shipped_saves
     from app.base.storage.saves import Saves

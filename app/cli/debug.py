@@ -39,11 +39,11 @@ def _post(port: int, body: bytes) -> bytes:
     except ConnectionRefusedError:
         advice = f"Start one with '{name_command('dev')}' in another terminal, or specify its port with --port."
         raise click.ClickException(f"No node is running on port {port}. {advice}") from None
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         raise click.ClickException(f"The program on port {port} does not respond like a node.") from None
 
 
-def fetch_call(port: int, key: str | None) -> "CapturedCall":
+def fetch_call(port: int, key: str | None) -> CapturedCall:
     """Ask the node for a transaction; without a hash, for its last one or failure. Raises ClickException."""
     import msgspec
 
@@ -58,7 +58,7 @@ def fetch_call(port: int, key: str | None) -> "CapturedCall":
         if "result" in response:
             return msgspec.json.decode(response["result"], type=CapturedCall)
         error = msgspec.json.decode(response.get("error", b""), type=dict)
-    except (msgspec.DecodeError, UnicodeError, RecursionError):
+    except msgspec.DecodeError, UnicodeError, RecursionError:
         raise click.ClickException(foreign) from None
     if error.get("code") == _UNKNOWN_METHOD:
         raise click.ClickException(foreign)

@@ -90,7 +90,7 @@ class DevFlags:
             flag = min(refused).replace("_", "-")
             raise click.UsageError(f"--{flag} only applies to a new chain. A saved chain keeps its own settings")
 
-    def build_startup(self) -> "Startup":
+    def build_startup(self) -> Startup:
         """Return how the node begins. Raises InvalidInput for a wrong phrase or path."""
         from app.server.rpc.chains import ACCOUNTS, PATH, PHRASE, Startup, list_accounts
 
@@ -105,7 +105,7 @@ class DevFlags:
             impersonates_all=self.auto_impersonate,
         )
 
-    def build_scenario(self, scenario: "Scenario", startup: "Startup") -> "Scenario":
+    def build_scenario(self, scenario: Scenario, startup: Startup) -> Scenario:
         """Return a scenario as a dev chain with these flags. Raises InvalidScenario."""
         from app.server.rpc.chains import COINS, build_dev_chain, fund_accounts
         from chain.ledger.parameters import UNLIMITED_CODE_BYTES
@@ -152,7 +152,7 @@ def _list_names(hosts: tuple[str, ...]) -> list[str]:
     return names
 
 
-def _print_banner(service: "Service", flags: DevFlags, url: str) -> None:
+def _print_banner(service: Service, flags: DevFlags, url: str) -> None:
     """Print the accounts, the chain's settings, and last the address, for which scripts wait."""
     from chain.wallet.address import encode_ethereum_address
 
@@ -176,7 +176,7 @@ def _print_banner(service: "Service", flags: DevFlags, url: str) -> None:
     print_text(f"Listening on {url}; for another node's view of the chain, use {url}/rpc/NODE")
 
 
-def _build_console(port: int) -> "Console":
+def _build_console(port: int) -> Console:
     """Return a console that knows the project in the current folder."""
     from app.base.storage.installation import name_command
     from app.server.rpc.console import Console
@@ -186,7 +186,7 @@ def _build_console(port: int) -> "Console":
     return Console(print_text, BuiltProject(Path.cwd()), name_command("debug", "last", *options))
 
 
-async def _serve(server: "Server", service: "Service", listeners: list["socket"], flags: DevFlags, url: str) -> str:
+async def _serve(server: Server, service: Service, listeners: list[socket], flags: DevFlags, url: str) -> str:
     """Serve until a signal stops the server. Return why the run could not be saved, or an empty string."""
     from app.cli.serve import serve_until_signal
 
@@ -333,7 +333,7 @@ def dev(
             _print_farewell(service, flags, problem)
 
 
-def _print_farewell(service: "Service", flags: DevFlags, problem: str) -> None:
+def _print_farewell(service: Service, flags: DevFlags, problem: str) -> None:
     """Print how to continue. Raises ClickException if a problem has kept the run from being saved."""
     from app.base.storage.installation import name_command
     from app.base.storage.paths import get_saves

@@ -53,7 +53,7 @@ def join(address: str, code: str, name: str) -> None:
     try:  # a returning participant already has a node
         token = kept.read_text("utf-8")
         connection = Connection(url, token)
-    except (OSError, ValueError, WebSocketException):
+    except OSError, ValueError, WebSocketException:
         entry = {"code": code, "name": name, "address": account.address_text, "device": get_device(keystore)}
         token = _join_when_approved(f"{base}/api/v1/join", entry)
         connection = Connection(url, token)

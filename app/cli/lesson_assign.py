@@ -104,7 +104,7 @@ def _parse_time(typed: str) -> int:
         text = f"{date.fromisoformat(text)} 23:59"
     try:
         return int(datetime.fromisoformat(text).timestamp())
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         raise InvalidInput("closing time", typed, 'a date and time such as "2030-06-28 14:00"') from None
 
 

@@ -134,7 +134,7 @@ def build_interface(
     settings: tuple[str, ...] = (),
     *,
     is_presented: bool = False,
-) -> "ChainroomApp":
+) -> ChainroomApp:
     """Return the application for a command line. Raises ChainroomError, UsageError."""
     from app.base.storage.paths import get_saves
     from app.terminal.application import ChainroomApp

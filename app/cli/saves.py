@@ -69,7 +69,7 @@ def list_saves(as_json: bool) -> None:
         print_table([("NAME", "WHOSE", "SIZE", "CHANGED", "WHAT"), *map(_get_row, entries)])
 
 
-def get_fields(entry: "SaveEntry") -> dict[str, object]:
+def get_fields(entry: SaveEntry) -> dict[str, object]:
     """Return an entry's fields for JSON output."""
     return {
         "name": entry.name,
@@ -82,7 +82,7 @@ def get_fields(entry: "SaveEntry") -> dict[str, object]:
     }
 
 
-def _get_row(entry: "SaveEntry") -> tuple[str, str, str, str, str]:
+def _get_row(entry: SaveEntry) -> tuple[str, str, str, str, str]:
     whose = "shipped" if entry.is_shipped else "own"
     summary = entry.summary
     what = f"! {entry.problem}" if entry.problem else f"{summary.get('scenario', '?')}, seed {summary.get('seed', '?')}"
@@ -119,13 +119,13 @@ def show_save(save: str, as_json: bool) -> None:
     print_result(as_json, {**get_fields(entry), "counts": lengths, "captions": captions}, rows)
 
 
-def _list_captions(document: "SaveDocument") -> "list[Bookmark]":
+def _list_captions(document: SaveDocument) -> list[Bookmark]:
     from app.timeline.slides import is_caption
 
     return [*filter(is_caption, _list_bookmarks(document))]
 
 
-def _list_bookmarks(document: "SaveDocument") -> "list[Bookmark]":
+def _list_bookmarks(document: SaveDocument) -> list[Bookmark]:
     """Return the bookmarks of a save; none if a later release has written them in another way."""
     import msgspec
 
@@ -262,7 +262,7 @@ def _note_left_out(*parts: str) -> None:
         note(f"Left out: {left_out}. For a file with notes, export again with --with-notes --force.")
 
 
-def _open_keys() -> "ClassKeys":
+def _open_keys() -> ClassKeys:
     from app.server.authentication import open_authenticator
     from app.server.classroom.keys import ClassKeys
 
@@ -317,7 +317,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
 @password_options
 @force_option
 @saves_option
-def import_save(source: Path, name: str | None, network: "Side | None", password: PasswordSource, force: bool) -> None:
+def import_save(source: Path, name: str | None, network: Side | None, password: PasswordSource, force: bool) -> None:
     """Copy the file SOURCE into your saved runs. If it was exported with --with-keys, you need its password.
 
     If the file name is not a valid save name, or is “last”, a similar unused name is chosen.

@@ -85,7 +85,7 @@ def invite(url: str, code: str) -> None:
     print_text(f"Join at {url} with the code {code}")
 
 
-def _begin_class(room: "Classroom", url: str) -> None:
+def _begin_class(room: Classroom, url: str) -> None:
     """Print how to join. A terminal may be on the projector, so the teacher's link goes into a file."""
     from app.base.storage.atomic import write_whole
 
@@ -109,14 +109,14 @@ def _begin_class(room: "Classroom", url: str) -> None:
     print_text(f"Teacher's page (keep it private): {path.as_uri()}")
 
 
-def _announce_class(room: "Classroom", url: str) -> None:
+def _announce_class(room: Classroom, url: str) -> None:
     """Print how to join the class that the teacher's page has begun. The page must get its token in any case."""
     with suppress(OSError, StorageError):
         print_text("A new class has started.")
         _begin_class(room, url)
 
 
-def _print_welcome(request: "ServeRequest", room: "Classroom", url: str) -> None:
+def _print_welcome(request: ServeRequest, room: Classroom, url: str) -> None:
     """Print how to reach the server."""
     from app.server.routes.base import PREFIX
     from app.server.rpc.chains import describe_chain
@@ -134,7 +134,7 @@ def _print_welcome(request: "ServeRequest", room: "Classroom", url: str) -> None
             print_text(line)
 
 
-def _print_farewell(request: "ServeRequest", room: "Classroom", problem: str) -> None:
+def _print_farewell(request: ServeRequest, room: Classroom, problem: str) -> None:
     """Print how to continue. Raises ClickException if a problem has kept the run from being saved."""
     from app.cli.protocol_files import name_file_option
     from app.run.saves.saved_classes import name_serve
@@ -177,7 +177,7 @@ def _list_options(port: int) -> list[str]:
     return words + [option for option, key in (("--quiet", "is_quiet"), ("--log", "has_log")) if given[key]]
 
 
-def _stop_on_signals(server: "Server") -> None:
+def _stop_on_signals(server: Server) -> None:
     """Let Ctrl+C, Ctrl+Break, SIGTERM and closing the terminal stop the server. None of them interrupts the saving."""
 
     def hang_up(number: int, frame: FrameType | None) -> None:
@@ -193,7 +193,7 @@ def _stop_on_signals(server: "Server") -> None:
 
 
 async def serve_until_signal(
-    server: "Server", host: "SessionHost", listeners: list["socket"], on_stop: Callable[[], None] = lambda: None
+    server: Server, host: SessionHost, listeners: list[socket], on_stop: Callable[[], None] = lambda: None
 ) -> str:
     """Serve until a signal stops the server. Return why the run could not be saved, or an empty string."""
     _stop_on_signals(server)

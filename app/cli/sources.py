@@ -257,7 +257,7 @@ def is_scenario(source: str) -> bool:
 def _is_saved(name: str) -> bool:
     try:
         open_saves_for(name).get_entry(name)
-    except (MissingFile, InvalidInput):
+    except MissingFile, InvalidInput:
         return False
     return True
 

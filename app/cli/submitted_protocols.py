@@ -54,7 +54,7 @@ def _check_file(path: Path, count: int, seed: int) -> dict[str, Any]:
             return _summarize(json.loads(done.stdout))
         except subprocess.TimeoutExpired:
             problem = f"not finished after {limit_s} s"
-        except (ValueError, LookupError, TypeError):
+        except ValueError, LookupError, TypeError:
             errors.seek(max(0, errors.seek(0, os.SEEK_END) - TAIL_BYTES))
             lines = errors.read().decode(errors="replace").splitlines()
             problem = lines[-1] if lines else "it ended the program"

@@ -84,7 +84,7 @@ def _listen(lines: SimpleQueue[str]) -> None:
             lines.put(line.decode(errors="replace").strip())
 
 
-def _plan_actions(lines: SimpleQueue[str], narrator: "Narrator", wait_s: float, is_heard: bool) -> None:
+def _plan_actions(lines: SimpleQueue[str], narrator: Narrator, wait_s: float, is_heard: bool) -> None:
     """Plan the actions entered so far. A listener gets time for the last sentence, or a pause."""
     is_paused = False
     end_s = time.monotonic() + (wait_s if is_heard else 0)

@@ -195,7 +195,7 @@ class Examination:
             else:
                 evidence = describe_evidence(holds, probe)
                 yield Refutation(test.position, self.seed, evidence, may_be_reworded(holds, probe))
-        except (InvalidInput, CommandRefused):
+        except InvalidInput, CommandRefused:
             if not is_control:
                 raise
             yield Refutation(test.position, self.seed, "")  # without the actions, there is nothing to measure

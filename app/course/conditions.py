@@ -144,7 +144,7 @@ def parse_condition(text: str) -> Expression:
         )
     try:
         return _compile(ast.parse(text.strip(), mode="eval").body)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         raise InvalidInput("condition", text, "a comparison such as: height >= 2") from None
 
 

@@ -90,7 +90,7 @@ def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttem
             records = read_saved_records(document)
             seed = msgspec.convert(document.get("seed"), int)
             revision = get_saved_revision(document.get("scenario"))
-        except (ChainroomError, msgspec.ValidationError):
+        except ChainroomError, msgspec.ValidationError:
             continue
         lesson = str(entry.summary["scenario"]).removeprefix(LESSON)
         student = get_saved_student(document)

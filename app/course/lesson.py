@@ -49,7 +49,7 @@ class Question(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         """The text of the right answer."""
         return self.answers[self.right - 1]
 
-    def shuffle(self, seed: int, label: str) -> "Question":
+    def shuffle(self, seed: int, label: str) -> Question:
         """Return the question with its answers in an order that depends on a seed and a label, but not on wording."""
         order = sorted(range(len(self.answers)), key=lambda index: draw_bytes(seed, 8, "lesson", label, index))
         answers = tuple(self.answers[index] for index in order)

@@ -23,7 +23,7 @@ class _Link(NamedTuple):
     """A list of blocks that shares its earlier ones with other lists."""
 
     record: BlockRecord
-    earlier: "_Link | None"
+    earlier: _Link | None
 
 
 class Probe(NamedTuple):

@@ -63,7 +63,7 @@ def can_replace(saves: Saves, name: str, session: Session) -> bool:
     """Return whether a save holds nothing that another tab or terminal has added. Puzzles leave only records."""
     try:
         return not is_ahead(read_saved_records(saves.read(name)), read_records(session.bookmarks))
-    except (ChainroomError, msgspec.ValidationError):
+    except ChainroomError, msgspec.ValidationError:
         return True
 
 

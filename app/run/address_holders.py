@@ -176,13 +176,13 @@ class Holders:
         """Return the user's note on a transaction, or an empty string."""
         return self.notes.get(Hash(transaction), "")
 
-    def in_full(self) -> "Holders":
+    def in_full(self) -> Holders:
         """Return the same holders for a text that is copied: they describe every address by writing it in full."""
         full = copy(self)
         full.is_in_full = True
         return full
 
-    def adapt(self, *, is_ethereum: bool, counts_ether: bool) -> "Holders":
+    def adapt(self, *, is_ethereum: bool, counts_ether: bool) -> Holders:
         """Return the same holders in the notation of a contract. A run with Ethereum's addresses keeps them."""
         adapted = copy(self)
         adapted._is_ethereum |= is_ethereum

@@ -167,7 +167,7 @@ def _holds(path: Path, data: bytes | None) -> bool:
     return False
 
 
-def erase_wallet(keystore: "Keystore", confirmed: "WalletSummary") -> None:
+def erase_wallet(keystore: Keystore, confirmed: WalletSummary) -> None:
     """Delete the wallet that the user has confirmed, unless it has changed since. Raises StorageError."""
     from app.base.storage.wallet_files import read_summary  # slow import
 

@@ -156,7 +156,7 @@ def read_helps(kind: Any) -> dict[str, str]:
     """Return the docstrings of a struct's fields; empty if the source is not available."""
     try:  # by name, because a protocol file's table is built at run time, and has no line of its own
         tree = ast.parse(inspect.getsource(sys.modules[kind.__module__]))
-    except (OSError, TypeError, SyntaxError):
+    except OSError, TypeError, SyntaxError:
         return {}
     bodies = (node.body for node in ast.walk(tree) if isinstance(node, ast.ClassDef) and node.name == kind.__name__)
     helps: dict[str, str] = {}

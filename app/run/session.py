@@ -42,7 +42,7 @@ REPLAY = f"This is a replay. Press esc, then {_BRANCH}, to branch here and try a
 class Session(Playback):
     """An open run, which takes commands and can be saved and branched."""
 
-    parent: "Session | None" = None
+    parent: Session | None = None
     """The future that this one branched from."""
     tag: RunTag = field(default_factory=RunTag)
     saved_changes: tuple[int, list[Bookmark]] = field(default_factory=lambda: (0, []))
@@ -237,7 +237,7 @@ class Session(Playback):
 
     # Branches ---------------------------------------------------------------------------------------------------------
 
-    def branch(self, run: Simulation | None = None, at_us: TimeUs | None = None) -> "Session":
+    def branch(self, run: Simulation | None = None, at_us: TimeUs | None = None) -> Session:
         """Return a new future that continues from a moment, by default the cursor. This session is only paused.
 
         ``run`` is a simulation built in advance. The run is recomputed up to there, over several ticks if needed.

@@ -202,11 +202,11 @@ def _unpack(text: str) -> tuple[_Packed, Scenario]:
 def _explaining_errors() -> Iterator[None]:
     try:
         yield
-    except (InvalidReplay, InvalidProtocol):
+    except InvalidReplay, InvalidProtocol:
         raise
     except ChainroomError as error:
         raise InvalidReplay(f"this line is invalid: {describe_error(error)}") from None
-    except (ValueError, zlib.error, RecursionError):
+    except ValueError, zlib.error, RecursionError:
         raise InvalidReplay("this line is damaged: copy it again in full") from None
 
 

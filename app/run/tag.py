@@ -103,7 +103,7 @@ class RunTag(msgspec.Struct, omit_defaults=True):
         """The id of the user's own run, while this one is open."""
         return self.home if self.is_visit else self.id
 
-    def derive(self, *, branched_us: int | None = None, is_switched: bool = False) -> "RunTag":
+    def derive(self, *, branched_us: int | None = None, is_switched: bool = False) -> RunTag:
         """Return the tag for another future of this run. It has no save yet."""
         name = "" if self.save.is_automatic else self.save.name
         tag = replace(self.copy(), branched_us=branched_us, is_switched=is_switched, save=SaveLink(name))
@@ -112,11 +112,11 @@ class RunTag(msgspec.Struct, omit_defaults=True):
         is_before_class = branched_us is not None and branched_us < (self.class_us or 0)
         return replace(tag, class_id="", class_us=None) if is_before_class else tag
 
-    def copy(self) -> "RunTag":
+    def copy(self) -> RunTag:
         """Return the tag for a copy of this run, whose saves must not replace those of the original."""
         return replace(self.share(), id=make_identity(), revision=0, parent=self.id, number=0)
 
-    def share(self) -> "RunTag":
+    def share(self) -> RunTag:
         """Return the tag without what only this run needs. A class that hasn't begun stays behind."""
         return replace(self, class_id="" if self.class_us is None else self.class_id, dropped=())
 

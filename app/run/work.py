@@ -105,7 +105,7 @@ def continues(document: SaveDocument, other: SaveDocument) -> bool:
     try:
         is_longer = str(document["digests"]["short"]).startswith(other["digests"]["short"])
         return is_longer and document["seed"] == other["seed"] and _has_same_scenario(document, other)
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         return False
 
 

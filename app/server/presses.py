@@ -88,7 +88,7 @@ class Press:
         """Its subjects, and all that include them."""
         return frozenset(subject[: end + 1] for subject in self.subjects for end in range(len(subject)))
 
-    def shares_subject(self, other: "Press") -> bool:
+    def shares_subject(self, other: Press) -> bool:
         """Return whether one of the two presses could undo the other."""
         return bool(self.wholes & other.subjects or other.wholes & self.subjects)
 

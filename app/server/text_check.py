@@ -16,7 +16,7 @@ async def check_text(connection: HTTPConnection) -> None:
         return
     try:
         pending: list[tuple[str, object]] = [("", await connection.json())]
-    except (ValueError, RecursionError):  # the route's own validation explains this
+    except ValueError, RecursionError:  # the route's own validation explains this
         return
     while pending:
         field, value = pending.pop()

@@ -19,7 +19,7 @@ class TabDriver(Driver):
     """One instance per start of the program."""
 
     size = (120, 36)
-    current: "TabDriver | None" = None
+    current: TabDriver | None = None
 
     def __init__(self, app: Any, **options: Any) -> None:
         options["size"] = TabDriver.size

@@ -35,7 +35,7 @@ def build_export(home: Path) -> bytes:
     return content.getvalue()
 
 
-def describe_export(app: "ChainroomApp | None", *, is_on_map: bool) -> str:
+def describe_export(app: ChainroomApp | None, *, is_on_map: bool) -> str:
     """Say what an export has, and how to take a throwaway account along. ``app`` is the program, if that runs."""
     if not (get_home() / THROWAWAY_FILE).exists():
         return _CONTENT

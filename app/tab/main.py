@@ -46,11 +46,11 @@ if TYPE_CHECKING:
 class Visit:
     """What runs in this tab."""
 
-    app: "ChainroomApp | None" = None
+    app: ChainroomApp | None = None
     page: PageHost | None = None
-    desk: "DeskHost | None" = None
+    desk: DeskHost | None = None
     """The teacher's. It stays while others come and go."""
-    server: "TabServer | None" = None
+    server: TabServer | None = None
     """A class with a projector alone. Its tab runs nothing else."""
     task: asyncio.Task[None] | None = None
     """Runs the program or the page. Each task first ends the one before."""
@@ -306,7 +306,7 @@ def save() -> None:
         start_worker(visit.app, partial(_save, visit.app))
 
 
-async def _save(app: "ChainroomApp", is_on_map: bool = False) -> None:
+async def _save(app: ChainroomApp, is_on_map: bool = False) -> None:
     if app.session is not None:
         await app.autosave.save_run()
     send_file(EXPORT_NAME, build_export(get_home()))

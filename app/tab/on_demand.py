@@ -41,7 +41,7 @@ class _Downloader:
             return
         try:
             files = read_archive(js.downloadNow(archive, name.startswith("app.")).to_bytes(), MAX_BYTES)
-        except (JsException, UnreadableArchive):
+        except JsException, UnreadableArchive:
             raise DownloadFailed(
                 "This needs a small download, which has failed. Try again when you are online."
             ) from None

@@ -29,7 +29,7 @@ async def ask(path: str, token: str = "", **options: Any) -> tuple[int, Any]:
         given = to_js({"headers": headers, **options}, dict_converter=js.Object.fromEntries)
         answer = await js.fetch(urljoin(get_site(), f"../api/v1/{path}"), given)
         return answer.status, msgspec.json.decode(await answer.text())
-    except (JsException, msgspec.DecodeError):
+    except JsException, msgspec.DecodeError:
         return 0, {"detail": LOST}
 
 

@@ -86,10 +86,10 @@ class ChainroomApp(NavigableProgram):
 
     def __init__(
         self,
-        scenario: "Scenario | str | None" = None,
+        scenario: Scenario | str | None = None,
         seed: int | None = None,
-        document: "SaveDocument | None" = None,
-        saves: "Callable[[], Saves] | None" = None,
+        document: SaveDocument | None = None,
+        saves: Callable[[], Saves] | None = None,
         ascii_glyphs: bool = False,
     ) -> None:
         super().__init__(saves, ascii_glyphs)
@@ -114,28 +114,28 @@ class ChainroomApp(NavigableProgram):
         self.input_queue.intercept = self._intercept
 
     @cached_property
-    def autosave(self) -> "Autosave":
+    def autosave(self) -> Autosave:
         """What keeps the run on disk."""
         from app.terminal.autosave import Autosave
 
         return Autosave(self)
 
     @cached_property
-    def clock(self) -> "Clock":
+    def clock(self) -> Clock:
         """What moves the run."""
         from app.terminal.clock import Clock
 
         return Clock(self, self.delivery, self.autosave)
 
     @cached_property
-    def switcher(self) -> "Switcher":
+    def switcher(self) -> Switcher:
         """What exchanges the run for another."""
         from app.terminal.switcher import Switcher
 
         return Switcher(self, self.home, self.clock, self.autosave)
 
     @cached_property
-    def slide_show(self) -> "SlideShow":
+    def slide_show(self) -> SlideShow:
         """What steps through the run's captions."""
         from app.terminal.timeline.slides import SlideShow
 
@@ -198,7 +198,7 @@ class ChainroomApp(NavigableProgram):
         self.life_cycle.is_starting = False
         self.set_timer(PREPARE_AFTER_S, self._prepare_pages)
 
-    def _build_session(self) -> "Session":
+    def _build_session(self) -> Session:
         """Build the first run, in a thread."""
         session = self._first_run.build(self.home, self.origin, keeps_chain_id=self.keeps_chain_id)
         if self.starts_presenting:
@@ -368,7 +368,7 @@ class ChainroomApp(NavigableProgram):
         """Update only the key line."""
         self.delivery.draw_hints()
 
-    def _draw_bars(self, screen: RunScreen, session: "Session") -> None:
+    def _draw_bars(self, screen: RunScreen, session: Session) -> None:
         from app.timeline.timeline import build_bars
 
         lesson = reminder = None
@@ -418,7 +418,7 @@ class ChainroomApp(NavigableProgram):
             return work
         return self.switcher.describe_computing(self.session.awaited_us)
 
-    def open_run(self, source: "Source") -> None:
+    def open_run(self, source: Source) -> None:
         """Open another run in place of this one."""
         self.switcher.open_run(source)
 
@@ -431,11 +431,11 @@ class ChainroomApp(NavigableProgram):
         """Start another future that has only so many of the commands. Return whether it has begun."""
         return await self.switcher.branch_before(kept, label)
 
-    def list_unsaved(self) -> "list[Session]":
+    def list_unsaved(self) -> list[Session]:
         """Return the open runs, besides the one on screen, that may have no save."""
         return [*self.autosave.unsaved, *filter(None, [self.class_run])]
 
-    async def switch_future(self, session: "Session") -> None:
+    async def switch_future(self, session: Session) -> None:
         """Switch to another future and pause this one."""
         await self.switcher.switch_future(session)
 
@@ -454,7 +454,7 @@ class ChainroomApp(NavigableProgram):
     # Lessons and the tour ---------------------------------------------------------------------------------------------
 
     @property
-    def lesson_account(self) -> "WalletAccount | None":
+    def lesson_account(self) -> WalletAccount | None:
         """The learner's account while they play a lesson on figures. It is in no wallet file."""
         attempt = self.find_attempt()
         return None if attempt is None else attempt.find_account()
@@ -471,7 +471,7 @@ class ChainroomApp(NavigableProgram):
         attempt = self.find_attempt()
         return attempt is not None and attempt.is_complete
 
-    def find_attempt(self) -> "Attempt | None":
+    def find_attempt(self) -> Attempt | None:
         """Return the lesson that is being taken. Without one, its modules aren't imported."""
         if self.session is None or not self.session.is_lesson:
             return None

@@ -199,7 +199,7 @@ class Audience(ChainroomApp):
                     self.follow_captions(is_asked=True)
             for line in self._read_lines():
                 self._follow(session, line)
-        except (OSError, MissingFile):
+        except OSError, MissingFile:
             session.is_playing = False
             return
         except DamagedFile as error:

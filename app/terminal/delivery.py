@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 class Delivery:
     """Delivers to an application's screens and run. ``draw_bars`` updates everything around a screen's body."""
 
-    def __init__(self, app: Program, draw_bars: "Callable[[RunScreen, Session], None]") -> None:
+    def __init__(self, app: Program, draw_bars: Callable[[RunScreen, Session], None]) -> None:
         self._app = app
         self._draw_bars = draw_bars
         self._run: tuple[Session, World, bool] | None = None
@@ -49,7 +49,7 @@ class Delivery:
         top = next((screen for screen in reversed(self._app.screen_stack) if isinstance(screen, RunScreen)), None)
         return top if top is not None and top.is_ready else None
 
-    def _find_run(self) -> "Session | None":
+    def _find_run(self) -> Session | None:
         """Return the run on screen if it is ready."""
         if self._app.life_cycle.phase is not Phase.READY:
             return None
@@ -80,7 +80,7 @@ class Delivery:
         else:
             app.input_queue.put(event)
 
-    def send_tick(self, tick: "Callable[[Session], None]") -> None:
+    def send_tick(self, tick: Callable[[Session], None]) -> None:
         """Let the clock act on the run."""
         if (session := self._find_run()) is not None:
             tick(session)
@@ -102,7 +102,7 @@ class Delivery:
         if (screen := self._find_screen()) is not None:
             screen.show_hints()
 
-    async def write(self, write: "Callable[[Session], Awaitable[None]]") -> None:
+    async def write(self, write: Callable[[Session], Awaitable[None]]) -> None:
         """Let a function write the run to disk."""
         if (session := self._find_run()) is not None:
             await write(session)

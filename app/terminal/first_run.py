@@ -30,9 +30,9 @@ class FirstRun:
     """The run that an application starts with. ``scenario`` may be the name of a shipped one, or a shared moment."""
 
     app: Program
-    scenario: "Scenario | str | None"
+    scenario: Scenario | str | None
     seed: int | None
-    document: "SaveDocument | None"
+    document: SaveDocument | None
     is_continued: bool = False
     """Whether it has turned out to be the last run."""
     _is_new_offered: bool = False
@@ -49,7 +49,7 @@ class FirstRun:
         self._is_new_wanted |= is_taken
         return is_taken
 
-    def build(self, home: MainScreen, origin: "SaveLink | None", *, keeps_chain_id: bool) -> "Session":
+    def build(self, home: MainScreen, origin: SaveLink | None, *, keeps_chain_id: bool) -> Session:
         """Save the runs that a crash has left behind, and build the first run. The home screen shows the progress."""
         from app.run.new_run import warn_of_line
         from app.run.saves.journal import take_abandoned

@@ -91,7 +91,7 @@ class MainScreen(RunScreen):
         for widget in sorted(inside, key=lambda candidate: not candidate.has_class("entry"))[:1]:
             widget.focus()
 
-    def get_view(self, name: str = "") -> "View | None":
+    def get_view(self, name: str = "") -> View | None:
         """Return a view by name; by default, the visible one."""
         from app.terminal.shell.view import View
 
@@ -117,7 +117,7 @@ class MainScreen(RunScreen):
         """Show a view."""
         self.go(TABS[message.index].name)
 
-    def show_body(self, session: "Session") -> None:
+    def show_body(self, session: Session) -> None:
         """Update the visible view."""
         view = self.get_view()
         if view is not None and view.is_ready:
@@ -141,6 +141,6 @@ class MainScreen(RunScreen):
         return view.get_why() if view is not None else None
 
 
-def _build_view(tab: Tab) -> "View":
+def _build_view(tab: Tab) -> View:
     view: View = getattr(importlib.import_module(tab.module), tab.view)(id=tab.name)
     return view

@@ -47,7 +47,7 @@ class NavigableProgram(WalletProgram):
 
     # Pages ------------------------------------------------------------------------------------------------------------
 
-    def get_view(self, name: str = "") -> "View | None":
+    def get_view(self, name: str = "") -> View | None:
         """Return a numbered view; by default, the visible one."""
         return self.home.get_view(name)
 
@@ -94,14 +94,14 @@ class NavigableProgram(WalletProgram):
             copy_text(self, *found)
 
     @cached_property
-    def contract_lookup(self) -> "ContractLookup":
+    def contract_lookup(self) -> ContractLookup:
         """What the wallet knows about contracts."""
         from app.terminal.views.contracts.lookup import LibraryLookup
 
         return LibraryLookup(self)
 
     def _ask[W](
-        self, describe: "Callable[[Simulation, Holders, Entity, TimeUs], W | None]", entity: Entity | None
+        self, describe: Callable[[Simulation, Holders, Entity, TimeUs], W | None], entity: Entity | None
     ) -> W | None:
         """Call an explorer function for an entity at the cursor."""
         from app.terminal.wallet_dialogs.holders import get_holders
@@ -133,7 +133,7 @@ class NavigableProgram(WalletProgram):
         self._open_menu(build_palette)
 
     def _open_menu(
-        self, build: "Callable[[WalletProgram], MenuEntry]", pointer: Offset | None = None, group: str = ""
+        self, build: Callable[[WalletProgram], MenuEntry], pointer: Offset | None = None, group: str = ""
     ) -> None:
         from app.terminal.aiming import take_aim
         from app.terminal.palette import list_offers, read_fault

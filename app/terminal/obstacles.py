@@ -29,7 +29,7 @@ class Situation(NamedTuple):
     """What it would act on, if it needs a certain kind of item."""
 
 
-def _get_payment(now: Situation) -> "Payment | None":
+def _get_payment(now: Situation) -> Payment | None:
     wallet = cast("WalletView", now.app.get_view("wallet"))
     return wallet.get_payment() if wallet.is_ready else None
 

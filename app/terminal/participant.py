@@ -75,7 +75,7 @@ class Connection:
                 self.is_open = True
             except InvalidStatus as error:
                 self.is_refused = error.response.status_code in (401, 403)
-            except (OSError, WebSocketException):
+            except OSError, WebSocketException:
                 continue
 
     def receive(self) -> list[str]:

@@ -50,14 +50,14 @@ OTHER_BLOCKS = (
 
 class _Serving(NamedTuple):
     server: Any
-    room: "Classroom"
-    link: "_SessionLink"
+    room: Classroom
+    link: _SessionLink
 
 
-_serving: "WeakKeyDictionary[Program, _Serving]" = WeakKeyDictionary()
+_serving: WeakKeyDictionary[Program, _Serving] = WeakKeyDictionary()
 
 
-async def ask_serve(app: "Program") -> None:
+async def ask_serve(app: Program) -> None:
     """Start the server if it isn't running, and show how to join."""
     if not IS_POSSIBLE:
         raise Refused("A browser tab can't run a server. Install chainroom to let your class join.")
@@ -91,7 +91,7 @@ def _open_class_run(saves: Saves, shown: Session) -> tuple[Session, bool]:
     return seat_class(shown, record), False
 
 
-def _offer_new_class(app: "Program", problem: str) -> None:
+def _offer_new_class(app: Program, problem: str) -> None:
     from app.server.classroom.steps import build_network
 
     async def begin() -> None:
@@ -102,7 +102,7 @@ def _offer_new_class(app: "Program", problem: str) -> None:
     app.push_screen(Dialog(form), lambda is_wanted: app.start(begin) if is_wanted else None)
 
 
-async def _serve(app: "Program", session: Session, earlier: Session | None = None) -> None:
+async def _serve(app: Program, session: Session, earlier: Session | None = None) -> None:
     """Serve a run, and show it. ``earlier`` is the run that the teacher has asked for, if the class is further."""
     if session is not app.session:
         await app.switch_future(session)
@@ -110,7 +110,7 @@ async def _serve(app: "Program", session: Session, earlier: Session | None = Non
     _invite(app, earlier)
 
 
-def _invite(app: "Program", earlier: Session | None = None) -> None:
+def _invite(app: Program, earlier: Session | None = None) -> None:
     """Show how to join."""
     server, room, session_link = _serving[app]
     url = room.url
@@ -145,7 +145,7 @@ def _invite(app: "Program", earlier: Session | None = None) -> None:
 class _SessionLink:
     """Keeps the program and the server on the same run, whichever of them opens another one, except during visits."""
 
-    def __init__(self, app: "Program", room: "Classroom") -> None:
+    def __init__(self, app: Program, room: Classroom) -> None:
         self._app = app
         self._room = room
         self._rejected: Session | None = None
@@ -300,7 +300,7 @@ def _build_move_question(*, is_earlier: bool) -> Form:
     return Form("Take the class along?", lead, button="Take it along", way_back="esc only visit")
 
 
-def _start(app: "Program", session: Session) -> None:
+def _start(app: Program, session: Session) -> None:
     """Serve the class of a run. From there, it follows the program."""
     from app.server.api import LOOPBACK, Server, build_api, listen
     from app.server.authentication import open_authenticator

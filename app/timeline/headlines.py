@@ -14,7 +14,7 @@ _latest = per_world(dict[TimeUs, "Story | None"])
 """The story at the moment that was last read while the clock ran."""
 
 
-def find_shown_story(session: Session) -> "Story | None":
+def find_shown_story(session: Session) -> Story | None:
     """Return the run's story at the cursor, if it has one.
 
     While the clock runs, it is renewed once in a real second: reading contracts takes too long for every frame, and
@@ -33,14 +33,14 @@ def find_shown_story(session: Session) -> "Story | None":
     return latest.setdefault(session.cursor_us, _read_story(session))
 
 
-def read_milestones(session: Session) -> "list[Milestone] | None":
+def read_milestones(session: Session) -> list[Milestone] | None:
     """Return the story's milestones up to the cursor; None if it is told by its headlines."""
     from app.views.contracts.stories import find_milestones
 
     return find_milestones(session.simulation, session.cursor_us, Holders(session.simulation.world))
 
 
-def _read_story(session: Session) -> "Story | None":
+def _read_story(session: Session) -> Story | None:
     from app.views.contracts.stories import find_story  # slow to import, and most runs have no story
 
     return find_story(session.simulation, session.cursor_us, Holders(session.simulation.world))

@@ -59,7 +59,7 @@ class Location(msgspec.Struct, frozen=True, omit_defaults=True):
     """Her name for it."""
 
     @property
-    def selection(self) -> "Location":
+    def selection(self) -> Location:
         """Only what the user has opened and selected."""
         return msgspec.structs.replace(self, analysed_us=None, account="", label="")
 

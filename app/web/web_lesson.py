@@ -264,7 +264,7 @@ class WebLesson(PageRun):
             return {"onward": find_onward(self._list, lesson, self._list_attempts(), is_hosted=not self.is_for_files)}
         return {"next": read_visits(self._saves, lesson.name).next}
 
-    def _list_contents(self) -> "list[BlockContents]":
+    def _list_contents(self) -> list[BlockContents]:
         from app.web.transactions import list_contents
 
         return list_contents(Probe(self.world, self.progress.since_us, self.session.now_us, self.progress.begin_us, {}))

@@ -123,7 +123,7 @@ class Byzantine(Agent):
     def compute_energy_joules(self, now_us: TimeUs) -> int:
         return self.honest.compute_energy_joules(now_us)
 
-    def copy(self) -> "Byzantine":
+    def copy(self) -> Byzantine:
         other = super().copy()
         assert isinstance(other, Byzantine)
         other.honest = self.honest.copy()

@@ -93,7 +93,7 @@ class Colluding(Byzantine):
             else:
                 yield effect
 
-    def copy(self) -> "Colluding":
+    def copy(self) -> Colluding:
         other = super().copy()
         assert isinstance(other, Colluding)
         other.twins = tuple(twin.copy() for twin in self.twins)

@@ -206,7 +206,7 @@ def _compute(name: str, view: BlockWindow) -> Value:
     try:
         with np.errstate(all="ignore"), catch_warnings(action="ignore"):
             number = METRICS[name](view)
-    except (ZeroDivisionError, IndexError):  # NumPy raises IndexError
+    except ZeroDivisionError, IndexError:  # NumPy raises IndexError
         number = nan
     except Missing as error:
         return str(error) or NOTHING

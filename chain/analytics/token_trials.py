@@ -212,7 +212,7 @@ class TokenTrials:
         accepts_all = state.send(owner, self.token, compute_selector("no_such_function()")) is not None
         return list(dict.fromkeys(selectors if accepts_all else usual + selectors))
 
-    def _observe(self, state: StateCopy, holder: Address, owner: Address) -> "_Position":
+    def _observe(self, state: StateCopy, holder: Address, owner: Address) -> _Position:
         held = state.read_balance(self.token, holder)
         pooled = state.read_balance(self.token, self.pool.address) if self.pool else 0
         owned = state.read_balance(self.token, owner)

@@ -38,11 +38,11 @@ class Rows:
         self.peek = columns
         self.used = used
 
-    def keep(self, mask: Array) -> "Rows":
+    def keep(self, mask: Array) -> Rows:
         """Return the rows where ``mask`` is true. Use ``peek`` to compute it, which does not count as reading."""
         return Rows({name: column[mask] for name, column in self.peek.items()}, self.used)
 
-    def where(self, **values: int) -> "Rows":
+    def where(self, **values: int) -> Rows:
         """Return the rows with these values."""
         return self.keep(np.logical_and.reduce([self.peek[name] == value for name, value in values.items()]))
 
@@ -122,7 +122,7 @@ class BlockWindow:
         self.calls = self.transactions.keep(np.isin(self.transactions.peek["kind"], (KINDS[Create], KINDS[Call])))
 
     @cached_property
-    def run(self) -> "BlockWindow":
+    def run(self) -> BlockWindow:
         """A view of the whole run."""
         return BlockWindow(self.reader, NEVER, self.used)
 

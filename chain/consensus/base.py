@@ -370,11 +370,11 @@ class Agent:
         """Return the energy the node has used for the protocol since the start of the run."""
         return 0
 
-    def copy(self) -> "Agent":
+    def copy(self) -> Agent:
         """Return an independent copy. Shipped agents override it to copy containers; files get deep copies."""
         return copy(self)
 
-    def build_twin(self) -> "Agent":
+    def build_twin(self) -> Agent:
         """Return a copy that another node can start, to take part with the same key."""
         return self.copy()
 
@@ -431,7 +431,7 @@ class Ensemble(ABC):
         """Handle a timer that fired."""
 
     @abstractmethod
-    def copy(self) -> "Ensemble":
+    def copy(self) -> Ensemble:
         """Return an independent ensemble in the same state."""
 
 
@@ -459,7 +459,7 @@ class Setup[S]:
             agent = getattr(agent, "honest", agent)  # a behaviour may wrap a wrong clock
         return agent if isinstance(agent, kind) else None
 
-    def copy(self) -> "Setup[S]":
+    def copy(self) -> Setup[S]:
         """Return a setup with independent agents and the same immutable rules."""
         agents = {node: agent.copy() for node, agent in self.agents.items()}
         return replace(self, agents=agents, ensemble=self.ensemble and self.ensemble.copy())

@@ -36,7 +36,7 @@ class BlockRecord:
     hash: Hash
     block: Block
     height: int
-    parent: "BlockRecord | None"
+    parent: BlockRecord | None
     state: Any
     """The protocol's state after the block."""
     weight: int
@@ -56,7 +56,7 @@ class BlockRecord:
 
     choices: list[tuple[TimeUs, Nodes]] | None = None
     """The child each node prefers (-1: the first it received), with the time of each change; None if never set."""
-    shortcut: "BlockRecord | None" = None
+    shortcut: BlockRecord | None = None
     """An ancestor by way of which any other is found in logarithmic time."""
 
     def __eq__(self, other: object) -> bool:
@@ -74,7 +74,7 @@ class BlockRecord:
         """Return when a node knew the block; NEVER if it does not yet."""
         return int(self.known_us[node])
 
-    def get_ancestor(self, height: int) -> "BlockRecord":
+    def get_ancestor(self, height: int) -> BlockRecord:
         """Return the ancestor at a height, or the block itself if it is not higher."""
         record = self
         while record.height > height and record.parent is not None:
@@ -303,7 +303,7 @@ class BlockTree:
                 yield time_us, head, record
                 head = record
 
-    def freeze(self) -> "Callable[..., BlockTree]":
+    def freeze(self) -> Callable[..., BlockTree]:
         """Return a factory for copies of the current tree. Only mutable parts are saved now.
 
         If its argument is true, this tree itself goes back to its current state, which takes less time.
@@ -311,7 +311,7 @@ class BlockTree:
         marks = {index: (self.records[index].final_us, self.records[index].choices) for index in self._marked}
         return partial(self._thaw, _Frozen(len(self.records), self._times, self._finals.copy(), marks))
 
-    def _go_back(self, frozen: _Frozen) -> "BlockTree":
+    def _go_back(self, frozen: _Frozen) -> BlockTree:
         count, times, finals, marks = frozen
         for record in self.records[count:]:
             del self._index[record.hash]
@@ -328,7 +328,7 @@ class BlockTree:
         self._marked = dict.fromkeys(marks)
         return self
 
-    def _thaw(self, frozen: _Frozen, is_over: bool = False) -> "BlockTree":
+    def _thaw(self, frozen: _Frozen, is_over: bool = False) -> BlockTree:
         if is_over:
             return self._go_back(frozen)
         count, times, finals, marks = frozen

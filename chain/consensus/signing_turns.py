@@ -23,7 +23,7 @@ class SigningTurns(Ensemble):
         self.wiggle_us = wiggle_us
         self._waits: dict[int, tuple[Nodes, Times]] = {}  # signers and waits per block index
 
-    def copy(self) -> "SigningTurns":
+    def copy(self) -> SigningTurns:
         other = SigningTurns(self.nodes, self.interval_us, self.wiggle_us)
         other._waits = self._waits.copy()
         return other

@@ -101,7 +101,7 @@ class Snowball:
         zero, one = (self._choose(values, side, votes, known_us, alpha) for side in sides)
         return np.where(prefers == 0, zero, one)
 
-    def copy(self) -> "Snowball":
+    def copy(self) -> Snowball:
         """Return independent counters. Arrays can be shared, since they are never changed in place."""
         other = Snowball(self.nodes, self.patience)
         other._failures = self._failures.copy()

@@ -53,7 +53,7 @@ class Polls(Ensemble):
         self._snowballs: dict[int, Snowball] = {}  # by index of the parent
         self._is_ticking = False
 
-    def copy(self) -> "Polls":
+    def copy(self) -> Polls:
         other = Polls(self.parameters, self.powers)
         other._settled = self._settled
         other._is_ticking = self._is_ticking

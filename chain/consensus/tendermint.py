@@ -92,7 +92,7 @@ class TendermintAgent(RunningAgent):
         self.checkpoint: tuple[int, Hash] | None = None
         """Height and hash of a block that any history must contain to be taken over."""
 
-    def build_twin(self) -> "TendermintAgent":
+    def build_twin(self) -> TendermintAgent:
         """Return a copy that has forgotten its round and its lock."""
         twin = copy(self)
         twin.parent = None

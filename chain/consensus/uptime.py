@@ -17,11 +17,11 @@ class Uptime(msgspec.Struct, frozen=True, gc=False):
     since_us: int = NEVER
     """Start of the current session; NEVER while offline."""
 
-    def start(self, now_us: int) -> "Uptime":
+    def start(self, now_us: int) -> Uptime:
         """Return the uptime with a session started now."""
         return Uptime(self.get_us(now_us), now_us)
 
-    def stop(self, now_us: int) -> "Uptime":
+    def stop(self, now_us: int) -> Uptime:
         """Return the uptime with the session ended now."""
         return Uptime(self.get_us(now_us))
 

@@ -69,7 +69,7 @@ class Parameter:
     type: AbiType
     indexed: bool = False
     """For events: whether the value is in a topic and can be searched for."""
-    parts: tuple["Parameter", ...] = ()
+    parts: tuple[Parameter, ...] = ()
     """The named components of a tuple."""
 
 

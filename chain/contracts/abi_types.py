@@ -51,7 +51,7 @@ class Elementary:
 class Array:
     """An array of fixed or dynamic length."""
 
-    item: "AbiType"
+    item: AbiType
     length: int = _DYNAMIC
     """Number of items; -1 for a dynamic array."""
 
@@ -63,7 +63,7 @@ class Array:
 class Tuple:
     """A tuple, or the arguments of a function."""
 
-    items: tuple["AbiType", ...]
+    items: tuple[AbiType, ...]
     name: str = field(default="", compare=False, repr=False)
     """Of a struct."""
     members: tuple[str, ...] = field(default=(), compare=False, repr=False)

@@ -145,7 +145,7 @@ class Artifact:
         own = self.bytecode if creates else self.runtime
         return bool(own) and _is_same(own, code, _VARYING)
 
-    def link(self, addresses: Mapping[str, bytes]) -> "Artifact":
+    def link(self, addresses: Mapping[str, bytes]) -> Artifact:
         """Return the contract with the addresses of libraries, by their names in ``links``, in its initcode."""
         code = bytearray(self.bytecode)
         for name, address in addresses.items():

@@ -167,7 +167,7 @@ class CallVariables:
                 length = b"".join(word.to_bytes(WORD_BYTES) for word in words[1:])
                 return LocalValue(variable, kind, decode_value(kind, length + self._data[words[0] :]))
             return LocalValue(variable, kind, _MemoryReader(memory).decode(kind, words[0]))
-        except (InvalidInput, InvalidEncoding):
+        except InvalidInput, InvalidEncoding:
             return LocalValue(variable)
 
 

@@ -14,7 +14,7 @@ from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log
 from chain.units import Address
 
-NOTHING: Final[Mapping[int, "BatchHistory"]] = {}
+NOTHING: Final[Mapping[int, BatchHistory]] = {}
 
 
 class HandOver(NamedTuple):

@@ -38,15 +38,15 @@ class _Declaration:
     first: int
     end: int
     """The token after a variable's name, the brace that opens a body, or the semicolon."""
-    parent: "_Declaration | None"
+    parent: _Declaration | None
     id: int
-    children: list["_Declaration"] = field(default_factory=list)
+    children: list[_Declaration] = field(default_factory=list)
 
     @property
     def words(self) -> list[str]:
         return self.tokens.words[self.first : self.end]
 
-    def get_child(self, name: str) -> "_Declaration | None":
+    def get_child(self, name: str) -> _Declaration | None:
         return next((child for child in self.children if child.name == name), None)
 
 

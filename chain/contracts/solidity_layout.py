@@ -37,8 +37,8 @@ class _Node(msgspec.Struct, rename="camel"):
     id: int = -1
     name: str = ""
     canonical_name: str = ""
-    nodes: list["_Node"] = []
-    members: list["_Node"] = []
+    nodes: list[_Node] = []
+    members: list[_Node] = []
     linearized_base_contracts: list[int] = []
     mutability: str = "mutable"
     constant: bool = False
@@ -47,11 +47,11 @@ class _Node(msgspec.Struct, rename="camel"):
     documentation: Any = None
     storage_layout: Any = None
     type_descriptions: _Description = msgspec.field(default_factory=_Description)
-    type_name: "_Node | None" = None
-    key_type: "_Node | None" = None
-    value_type: "_Node | None" = None
-    base_type: "_Node | None" = None
-    underlying_type: "_Node | None" = None
+    type_name: _Node | None = None
+    key_type: _Node | None = None
+    value_type: _Node | None = None
+    base_type: _Node | None = None
+    underlying_type: _Node | None = None
     referenced_declaration: int | None = None
 
 
@@ -73,7 +73,7 @@ class SyntaxTrees:
             try:
                 is_raw = isinstance(tree, msgspec.Raw)
                 units[path] = msgspec.json.decode(tree, type=_Node) if is_raw else msgspec.convert(tree, _Node)
-            except (msgspec.DecodeError, RecursionError, UnicodeError):
+            except msgspec.DecodeError, RecursionError, UnicodeError:
                 continue
         return units
 
@@ -158,7 +158,7 @@ class SyntaxTrees:
                 namespace = _NAMESPACE.search(str(dig(node.documentation, "text")))
                 if namespace and node.node_type == "StructDefinition":
                     storage += types.arrange(node.members, _compute_namespace_slot(namespace[1]))[0]
-        except (_UnknownType, RecursionError):
+        except _UnknownType, RecursionError:
             return known
         return {"storage": storage, "types": types.entries}
 

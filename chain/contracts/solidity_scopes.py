@@ -63,7 +63,7 @@ def unpack_scopes(document: object) -> Scopes:
     """Return the scopes in a stored artifact; none if they are damaged."""
     try:
         return msgspec.convert(document, Scopes, str_keys=True)
-    except (msgspec.ValidationError, RecursionError):
+    except msgspec.ValidationError, RecursionError:
         return {}
 
 

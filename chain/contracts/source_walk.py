@@ -61,12 +61,12 @@ class SourceFrame:
     """One execution of a source function."""
 
     function: SourceFunction
-    caller: "SourceFrame | None"
+    caller: SourceFrame | None
     called_at: SourceRange | None
     """The range in the caller, if it is known."""
     depth: int
 
-    def __iter__(self) -> Iterator["SourceFrame"]:
+    def __iter__(self) -> Iterator[SourceFrame]:
         """Yield this frame and its callers."""
         frame: SourceFrame | None = self
         while frame is not None:

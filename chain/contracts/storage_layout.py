@@ -54,7 +54,7 @@ class Text:
 class Row:
     """An array of fixed length."""
 
-    item: "Shape"
+    item: Shape
     slots: int
     per_slot: int = 1
     """Values per slot."""
@@ -76,7 +76,7 @@ class Map:
 
     key: str
     """Type of the keys, as in the source."""
-    value: "Shape"
+    value: Shape
     slots: int = 1
 
 
@@ -88,7 +88,7 @@ class StructMember(NamedTuple):
     """Relative to the start of the struct."""
     offset: int
     """Byte offset in its word."""
-    shape: "Shape"
+    shape: Shape
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,7 +117,7 @@ def read_layout(artifact: Artifact) -> Layout:
     return Layout(tuple(_read_members(read, artifact.variables)), bool(artifact.storage_types))
 
 
-def _read_members(read: "_Solidity | _Vyper", variables: tuple[Variable, ...]) -> Iterator[StructMember]:
+def _read_members(read: _Solidity | _Vyper, variables: tuple[Variable, ...]) -> Iterator[StructMember]:
     for variable in variables:
         try:
             yield StructMember(variable.name, variable.slot, variable.offset, read.parse(variable.type))

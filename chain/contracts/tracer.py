@@ -124,11 +124,11 @@ class Trace:
     context: Context
     message: Message
     result: Result
-    pcs: "array[int]" = field(default_factory=lambda: array("L"))
+    pcs: array[int] = field(default_factory=lambda: array("L"))
     opcodes: bytearray = field(default_factory=bytearray)
-    gas: "array[int]" = field(default_factory=lambda: array("Q"))
-    costs: "array[int]" = field(default_factory=lambda: array("Q"))
-    call_of: "array[int]" = field(default_factory=lambda: array("L"))
+    gas: array[int] = field(default_factory=lambda: array("Q"))
+    costs: array[int] = field(default_factory=lambda: array("Q"))
+    call_of: array[int] = field(default_factory=lambda: array("L"))
     calls: list[TracedCall] = field(default_factory=list)
     storage_changes: list[StorageChange] = field(default_factory=list)
     preimages: dict[bytes, None] = field(default_factory=dict)

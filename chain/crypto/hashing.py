@@ -28,7 +28,7 @@ MAX_TARGET: Final = 2**256 - 1
 class HashState(Protocol):
     """A hash object from hashlib."""
 
-    def copy(self) -> "HashState":
+    def copy(self) -> HashState:
         """Return an independent copy."""
 
     def update(self, data: bytes, /) -> None:

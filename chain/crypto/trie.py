@@ -52,7 +52,7 @@ class Branch(msgspec.Struct, gc=False):
     """The next steps that all keys below have in common."""
     bitmap: int
     """Bit s is set if there is a child for step s."""
-    children: tuple["Node", ...]
+    children: tuple[Node, ...]
     """The existing children, in order of steps."""
     hash: Hash | None = None
 
@@ -279,15 +279,15 @@ class Trie:
             depth += 1
         return node.value if isinstance(node, Leaf) and node.key == key else None
 
-    def put(self, key: bytes, value: bytes) -> "Trie":
+    def put(self, key: bytes, value: bytes) -> Trie:
         """Return a version with this value for the key."""
         return self._change([(compute_path(key), key, value)])
 
-    def delete(self, key: bytes) -> "Trie":
+    def delete(self, key: bytes) -> Trie:
         """Return a version without the key."""
         return self._change([(compute_path(key), key, None)])
 
-    def put_many(self, items: Mapping[bytes, bytes | None] | Iterable[tuple[bytes, bytes | None]]) -> "Trie":
+    def put_many(self, items: Mapping[bytes, bytes | None] | Iterable[tuple[bytes, bytes | None]]) -> Trie:
         """Return the version after several changes; None deletes a key.
 
         Each affected node is copied only once. For duplicate keys, the last value counts.
@@ -312,7 +312,7 @@ class Trie:
                 return  # either all items below a node have the prefix, or none
             yield item
 
-    def diff(self, other: "Trie") -> Iterator[Difference]:
+    def diff(self, other: Trie) -> Iterator[Difference]:
         """Yield ``(key, value here, value there)`` where the tries differ, by key. Equal subtrees are skipped."""
         return _diff(self._top, other._top, 0)
 
@@ -336,7 +336,7 @@ class Trie:
     def __hash__(self) -> int:
         return hash(self.root)
 
-    def _change(self, changes: list[Change]) -> "Trie":
+    def _change(self, changes: list[Change]) -> Trie:
         top = _update(self._top, changes, 0) if changes else self._top
         if top is self._top:
             return self

@@ -100,7 +100,7 @@ class Deploy(NamedTuple):
 class PersonView:
     """A user's current view: the contracts' state at their node's head, and random draws."""
 
-    application: "Application"
+    application: Application
     person: int
     time_s: int
     """The chain's time, in seconds."""
@@ -158,7 +158,7 @@ class PersonView:
         """The user's address."""
         return self.application.signers[self.person].address
 
-    def seen_by(self, person: int) -> "PersonView":
+    def seen_by(self, person: int) -> PersonView:
         """Return the view of another user on the same node."""
         return replace(self, person=person)
 

@@ -21,7 +21,7 @@ def find_spawning_problem(measure: object) -> str:
         return NEEDS_GUARD
     try:
         pickled = pickle.dumps(measure)
-    except (pickle.PicklingError, AttributeError, TypeError):
+    except pickle.PicklingError, AttributeError, TypeError:
         return NEEDS_FILE
     if b"__main__" not in pickled:
         return ""

@@ -69,7 +69,7 @@ class _Action(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_field
         """Size of the data that the chain must store, beyond a plain transfer."""
         return len(self.data)
 
-    def get_payments(self) -> tuple["Transfer", ...]:
+    def get_payments(self) -> tuple[Transfer, ...]:
         """Return the direct payments of the action."""
         return ()
 
@@ -90,7 +90,7 @@ class Transfer(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fiel
         """A transfer gives the EVM no data."""
         return b""
 
-    def get_payments(self) -> tuple["Transfer", ...]:
+    def get_payments(self) -> tuple[Transfer, ...]:
         """Return the transfer itself."""
         return (self,)
 

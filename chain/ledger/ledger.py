@@ -206,7 +206,7 @@ class Ledger:
         """Return the number of known blocks, including those of other branches of the run."""
         return len(self._blocks)
 
-    def branch(self) -> "Ledger":
+    def branch(self) -> Ledger:
         """Return a ledger for a branch of the run. Shares all blocks, but not what a test suite has set."""
         other = copy(self)
         other._set = self._set.copy()

@@ -63,7 +63,7 @@ def join_signatures(transaction: Transaction, signatures: Iterable[KeySignature]
 def _compute_message(transaction: Transaction) -> Hash:
     try:
         return compute_signing_hash(transaction)
-    except (OverflowError, UnicodeEncodeError):
+    except OverflowError, UnicodeEncodeError:
         check_form(transaction)
         raise
 

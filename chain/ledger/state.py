@@ -63,12 +63,12 @@ class State:
         data = self._trie.get(address)
         return EMPTY_ACCOUNT if data is None else _read_account(data)
 
-    def put_accounts(self, accounts: Mapping[Address, AccountState]) -> "State":
+    def put_accounts(self, accounts: Mapping[Address, AccountState]) -> State:
         """Return a new state with these accounts replaced."""
         changes = ((key, None if account == EMPTY_ACCOUNT else encode(account)) for key, account in accounts.items())
         return State(self._trie.put_many(changes))
 
-    def put_contracts(self, codes: Mapping[Address, bytes], storage: Mapping[tuple[Address, int], int]) -> "State":
+    def put_contracts(self, codes: Mapping[Address, bytes], storage: Mapping[tuple[Address, int], int]) -> State:
         """Return a new state with these codes and storage values; a value of 0 removes the slot."""
         changes: list[tuple[bytes, bytes | None]] = [
             (address + CODE_MARK, code or None) for address, code in codes.items()
@@ -102,7 +102,7 @@ class State:
             if len(key) == ADDRESS_BYTES:
                 yield Address(key), _read_account(data)
 
-    def iterate_differences(self, other: "State") -> Iterator[Difference]:
+    def iterate_differences(self, other: State) -> Iterator[Difference]:
         """Yield ``(key, value here, value there)`` where two states differ, by key. Equal subtrees are skipped."""
         return self._trie.diff(other._trie)
 

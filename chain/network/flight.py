@@ -39,7 +39,7 @@ class ReservedUploads:
     begin_us: IntArray
     end_us: IntArray
 
-    def keep_begun(self, now_us: int) -> "ReservedUploads":
+    def keep_begun(self, now_us: int) -> ReservedUploads:
         """Return the uploads that have begun by a moment."""
         has_begun = self.begin_us <= now_us
         kept_before = np.concatenate(([0], np.cumsum(has_begun)))
@@ -55,7 +55,7 @@ class Base(msgspec.Struct, frozen=True, eq=False):
     """The spread at rest, or None to start from its publication."""
     links: Links
     """The links at the starting point."""
-    changes: tuple["LinkChange", ...]
+    changes: tuple[LinkChange, ...]
     """Changes of links since then."""
 
 
@@ -92,7 +92,7 @@ class Flight(msgspec.Struct, frozen=True, eq=False, gc=False):
         spread = self.spread
         return Item(spread.key, spread.origin, spread.start_us, spread.size_bytes, spread.kind, spread.relay)
 
-    def repeat(self, item: Item) -> "Flight":
+    def repeat(self, item: Item) -> Flight:
         """Return the flight of an item that takes the same ways in the same time."""
         later_us = item.start_us - self.spread.start_us
         arrival = self.spread.arrival + later_us

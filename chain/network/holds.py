@@ -20,7 +20,7 @@ class Hold(NamedTuple):
     release_us: int
     """When the receivers get them."""
 
-    def release(self, now_us: int) -> "Hold":
+    def release(self, now_us: int) -> Hold:
         """Return the hold as ended now, unless it has ended before."""
         next_us = now_us + 1  # this moment's arrivals may have been handled
         return self._replace(release_us=min(self.release_us, next_us))

@@ -66,14 +66,14 @@ class Links:
         self._node_changes: dict[int, tuple[int, ...]] = {}
         self._changes_us: tuple[int, ...] = ()  # of any kind
 
-    def copy(self) -> "Links":
+    def copy(self) -> Links:
         """Return an independent copy. It is cheap, since arrays and history are shared."""
         twin = copy(self)
         twin._link_changes = dict(self._link_changes)
         twin._node_changes = dict(self._node_changes)
         return twin
 
-    def is_like(self, other: "Links") -> bool:
+    def is_like(self, other: Links) -> bool:
         """Return whether both have the same open links, opening times, lag and loss."""
         arrays = (
             (links.open_since, links.extra_us, links.bandwidth_per_mille, links.loss_percent) for links in (self, other)
@@ -235,7 +235,7 @@ class Links:
         self._refresh_lag()
         self._refresh(now_us)
 
-    def build_shut(self) -> "Links":
+    def build_shut(self) -> Links:
         """Return a copy in which every link is closed."""
         twin = self.copy()
         twin.open_since = np.full_like(self.open_since, NEVER)
@@ -260,7 +260,7 @@ class Links:
         self.loss_percent = np.append(self.loss_percent[:own], np.zeros(more, dtype=np.int64))
         self._refresh_lag()
 
-    def adapt(self, luck: IntArray | None, refusing: Iterable[int]) -> "Links":
+    def adapt(self, luck: IntArray | None, refusing: Iterable[int]) -> Links:
         """Return the links for one item: slower where it is lost, and closed to nodes that refuse it.
 
         Lost messages are sent again after one second, then two, four … (RFC 6298). ``luck`` holds a 12-digit decimal

@@ -58,6 +58,6 @@ class Echoes:
         for is_from_twin in (False, True):
             self._sent.pop((record.exchange, (record.origin, is_from_twin, record.target, record.content)), None)
 
-    def copy(self) -> "Echoes":
+    def copy(self) -> Echoes:
         """Return an independent copy."""
         return Echoes(self._heard.copy(), self._sent.copy())

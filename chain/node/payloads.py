@@ -100,7 +100,7 @@ class PayloadTable:
             for member, spread in record.spreads.items():
                 record.spreads[member] = by_key.get(spread.key, spread)
 
-    def copy(self) -> "PayloadTable":
+    def copy(self) -> PayloadTable:
         """Return an independent table that shares the payloads."""
         return PayloadTable(
             {key: replace(record, spreads=record.spreads.copy()) for key, record in self.records.items()}

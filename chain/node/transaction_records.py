@@ -36,7 +36,7 @@ class TransactionRecord:
     """Indices of the blocks that include it, including stale ones."""
     id: Hash = field(init=False)
     """The transaction's hash."""
-    _group: "ExpiredGroup" = field(
+    _group: ExpiredGroup = field(
         init=False, repr=False
     )  # only once expired; then it has the fields that are missing here
 
@@ -78,7 +78,7 @@ class ExpiredGroup:
     """Expired transactions that were published one after another."""
 
     first: int
-    submitted_us: "array[int]"
+    submitted_us: array[int]
     ids: bytes
     blocks: tuple[tuple[int, ...], ...]
     packed: bytes
@@ -245,7 +245,7 @@ class TransactionRecords(LazyList[TransactionRecord]):
             del self._index[record.id]
         del self._recent[count - self._packed :]
 
-    def copy(self, count: int, expired: int, blocks: int) -> "TransactionRecords":
+    def copy(self, count: int, expired: int, blocks: int) -> TransactionRecords:
         """Return the records as they were with these numbers of transactions, expired ones and blocks."""
 
         def copy_record(index: int) -> TransactionRecord:

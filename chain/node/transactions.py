@@ -167,7 +167,7 @@ class TransactionTable:
             if not hasattr(block, "_load") and (source := self.records.locate(block.transactions)):
                 block.unload("transactions", get_signed, source)
 
-    def freeze(self, blocks: int) -> "Callable[..., TransactionTable]":
+    def freeze(self, blocks: int) -> Callable[..., TransactionTable]:
         """Return a factory for copies of the current table, given the current number of blocks.
 
         The factory takes a copy of the block tree in the same state, or this table's own tree with all later blocks if
@@ -187,7 +187,7 @@ class TransactionTable:
         )
         return partial(self._thaw, frozen)
 
-    def _go_back(self, frozen: _Frozen, tree: BlockTree) -> "TransactionTable":
+    def _go_back(self, frozen: _Frozen, tree: BlockTree) -> TransactionTable:
         for index, spread in reversed(self._spreads[frozen.moved :]):
             self.records[index].spread = spread
         for block in tree.records[frozen.blocks :]:
@@ -204,7 +204,7 @@ class TransactionTable:
         self._forgotten = frozen.forgotten.copy()
         return self
 
-    def _thaw(self, frozen: _Frozen, tree: BlockTree, is_over: bool = False) -> "TransactionTable":
+    def _thaw(self, frozen: _Frozen, tree: BlockTree, is_over: bool = False) -> TransactionTable:
         if is_over and self._expired == frozen.expired:
             return self._go_back(frozen, tree)
         records = self.records.copy(frozen.transactions, frozen.expired, frozen.blocks)

@@ -65,7 +65,7 @@ class Twin:
                 case _:
                     yield effect
 
-    def copy(self) -> "Twin":
+    def copy(self) -> Twin:
         """Return an independent copy."""
         return Twin(self.original, self.host, self.agent.copy(), self.rules_version, self.finals)
 

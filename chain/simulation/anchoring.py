@@ -125,7 +125,7 @@ class Anchoring(Actor):
         head = world.get_canonical(at_us)
         return anchor.height > head.height or world.tree.get_ancestor(head, anchor.height).hash != anchor.block
 
-    def copy(self) -> "Anchoring":
+    def copy(self) -> Anchoring:
         other = Anchoring(self.public.copy(), self.signer.copy(), self.every, self.index)
         other.anchors = self.anchors.copy()
         return other

@@ -110,7 +110,7 @@ class Kernel:
         """Return when the first event after those of the next one's group happens."""
         return min([event[0] for event in self._heap[1:3]], default=NEVER)
 
-    def copy(self) -> "Kernel":
+    def copy(self) -> Kernel:
         """Return an independent copy."""
         other = type(self)()
         other.now_us = self.now_us

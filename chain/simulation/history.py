@@ -72,7 +72,7 @@ class Record(msgspec.Struct, frozen=True, array_like=True, dict=True):
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), msgspec.structs.astuple(self), vars(self) or None
 
-    def __copy__(self) -> "Record":
+    def __copy__(self) -> Record:
         return self  # it is immutable, and msgspec would copy only the fields
 
 
@@ -116,7 +116,7 @@ class Records(LazyList[Record]):
         """Remove the records from an index on."""
         del self._times[count:], self._nodes[count:], self._texts[count:], self._subjects[count * HASH_BYTES :]
 
-    def copy(self, count: int) -> "Records":
+    def copy(self, count: int) -> Records:
         """Return a copy of the first records."""
         other = Records()
         other._times = self._times[:count]
@@ -198,7 +198,7 @@ class History:
         node = f", node n{record.node:02d}" if record.node >= 0 else ""
         return f"{format_time(record.time_us)}{node}"
 
-    def freeze(self) -> "Callable[..., History]":
+    def freeze(self) -> Callable[..., History]:
         """Return a function that builds copies of the current state. Stores little more than lengths.
 
         If its argument is true, this history itself goes back to its current state.
@@ -206,7 +206,7 @@ class History:
         self._settle()
         return partial(self._thaw, len(self.records), len(self.rolling), len(self.commands), self._hash.copy())
 
-    def _thaw(self, count: int, rolled: int, commands: int, state: Any, is_over: bool = False) -> "History":
+    def _thaw(self, count: int, rolled: int, commands: int, state: Any, is_over: bool = False) -> History:
         if is_over:
             self.records.cut(count)
             del self.rolling[rolled:], self.short_digests[count * SHORT_DIGEST_BYTES :]

@@ -76,11 +76,11 @@ class Signer:
         """Drop all pending transactions, because others take their place."""
         self._sent = []
 
-    def restore(self, before: "Signer") -> None:
+    def restore(self, before: Signer) -> None:
         """Restore the state of an earlier copy."""
         self._sent = before._sent
 
-    def copy(self) -> "Signer":
+    def copy(self) -> Signer:
         """Return an independent copy."""
         other = Signer.__new__(Signer)
         other._key = self._key

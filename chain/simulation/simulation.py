@@ -236,7 +236,7 @@ class Simulation:
         if not self.is_damaged:
             self.failure = None
 
-    def recover(self, build: "Callable[[], Simulation] | None" = None) -> None:
+    def recover(self, build: Callable[[], Simulation] | None = None) -> None:
         """Return a damaged run to its last sound state by executing it again, from a checkpoint if one is given.
 
         Recorded commands that have not been applied yet are dropped.
@@ -278,7 +278,7 @@ class Simulation:
         run = encode((self.seed, self.history.compute_digest(), self.now_us, self.world.kernel.steps))
         return hashlib.blake2b(run, digest_size=32, person=b"chainroom-end").hexdigest()
 
-    def become(self, other: "Simulation") -> None:
+    def become(self, other: Simulation) -> None:
         """Take over the state of another run, which must not be used afterwards."""
         self.world = other.world
         self.log = other.log
@@ -290,11 +290,11 @@ class Simulation:
         """Return a table of the run as a list of dictionaries. Raises InvalidInput."""
         return build_rows(self.world, table)
 
-    def copy(self) -> "Simulation":
+    def copy(self) -> Simulation:
         """Return an independent copy."""
         return self.freeze()()
 
-    def freeze(self) -> "FrozenRun":
+    def freeze(self) -> FrozenRun:
         """Return a function that builds independent copies of the current state: a checkpoint for branches.
 
         This is fast for runs of any length, so it does not interrupt the interface. Building a copy takes longer,

@@ -77,10 +77,10 @@ class Actor(Protocol):
     signers: tuple[Signer, ...] = ()
     """The accounts it uses."""
 
-    def start(self, world: "World") -> None:
+    def start(self, world: World) -> None:
         """Schedule the first action."""
 
-    def on_due(self, world: "World", data: int) -> None:
+    def on_due(self, world: World, data: int) -> None:
         """Act, and schedule the next action."""
 
     def copy(self) -> Self:
@@ -427,11 +427,11 @@ class World(WorldBase):
         settle_quorums(self)
         self.network.settle()
 
-    def copy(self) -> "World":
+    def copy(self) -> World:
         """Return an independent copy. Immutable data is shared."""
         return self.freeze()()
 
-    def freeze(self) -> "Callable[..., World]":
+    def freeze(self) -> Callable[..., World]:
         """Return a function that builds independent copies of the current state.
 
         If its argument is true, this world must not be used afterwards, and gives its blocks and transactions away.
@@ -450,7 +450,7 @@ class World(WorldBase):
         transactions: Callable[..., TransactionTable],
         history: Callable[..., History],
         is_over: bool = False,
-    ) -> "World":
+    ) -> World:
         other = self._copy_around()
         own = self.tree if is_over else tree()
         other.tables.transactions = transactions(own, is_over)  # needs the later blocks, which are then removed
@@ -458,7 +458,7 @@ class World(WorldBase):
         other.history = history(is_over)
         return other
 
-    def _copy_around(self) -> "World":
+    def _copy_around(self) -> World:
         """Return a copy that still shares blocks, transactions and history."""
         self.settle()
         other = copy(self)

@@ -60,7 +60,7 @@ class Refusals:
     blocks: list[tuple[TimeUs, NodeId, Block, InvalidBlock]]
     """Time, node, rejected block and reason."""
 
-    def copy(self) -> "Refusals":
+    def copy(self) -> Refusals:
         """Return an independent copy."""
         return Refusals([replace(item) for item in self.items], self.index.copy(), self.blocks.copy())
 

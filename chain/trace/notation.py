@@ -174,6 +174,6 @@ def _join(texts: Iterable[str]) -> str:
 def _read_round(block: Block) -> Round | None:
     try:
         seal = msgspec.msgpack.decode(block.header.consensus)
-    except (msgspec.DecodeError, TypeError, ValueError):
+    except msgspec.DecodeError, TypeError, ValueError:
         return None
     return find_round(seal) if isinstance(seal, dict) else None

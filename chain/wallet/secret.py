@@ -42,6 +42,6 @@ class Secret[S: (bytes, str)]:
         raise TypeError("a Secret is never copied, pickled or encoded; keep it encrypted in the keystore")
 
 
-def _get_bytes(secret: "Secret[bytes] | Secret[str]") -> bytes:
+def _get_bytes(secret: Secret[bytes] | Secret[str]) -> bytes:
     value = secret.reveal()
     return b"b" + value if isinstance(value, bytes) else b"s" + value.encode("utf-8", "surrogatepass")

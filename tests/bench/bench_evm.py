@@ -208,7 +208,7 @@ class DevNode:
         assert receipt["status"] == "0x1"
         return receipt
 
-    def deploy(self, package: str, path: str, *arguments: Any) -> "Deployed":
+    def deploy(self, package: str, path: str, *arguments: Any) -> Deployed:
         artifact = json.loads((get_package(package) / path).read_text(encoding="utf-8"))
         abi = read_abi(artifact["abi"])
         code = bytes.fromhex(artifact["bytecode"].removeprefix("0x"))
@@ -232,7 +232,7 @@ class Deployed:
     def send(self, function: str, *arguments: Any) -> Any:
         return self._node.send(self.address, self._abi.get_function(function).encode_call(arguments))
 
-    def approve_for(self, spender: "Deployed") -> Address:
+    def approve_for(self, spender: Deployed) -> Address:
         """Let a contract spend this token, and return the token's address."""
         self.send("approve", spender.address, 2**256 - 1)
         return self.address

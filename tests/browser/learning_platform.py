@@ -199,7 +199,7 @@ class Platform(ThreadingHTTPServer):
             await page.context.add_init_script(DENY_STORAGE)  # a route would turn the cache off
         return page.context
 
-    async def enter(self, device: BrowserContext | None = None) -> "Tab":
+    async def enter(self, device: BrowserContext | None = None) -> Tab:
         """Open the package in a new tab, by default on a device that has never seen it."""
         device = device or await self.add_device()
         blank = [page for page in device.pages if page.url == "about:blank"]
@@ -350,7 +350,7 @@ class Tab:
         await self.go_away_and_back()
         await self.page.evaluate("name = ''")
 
-    async def duplicate(self, script: str = fake_timing(transferSize=0)) -> "Tab":
+    async def duplicate(self, script: str = fake_timing(transferSize=0)) -> Tab:
         """Show this page again in another tab. Playwright can't do that, so the server repeats it."""
         platform = self.platform
         platform.repeated_page = await self.get_page_number()

@@ -65,7 +65,7 @@ class Student:
         in_force = {sanction.value for sanction in self.sanctions - self.ended_sanctions}
         return next((status for status in ("banned", "removed") if status in in_force), self.facts["presence"].value)
 
-    def merge(self, other: "Student") -> None:
+    def merge(self, other: Student) -> None:
         keep_later(self.facts, other.facts)
         self.sanctions |= other.sanctions
         self.ended_sanctions |= other.ended_sanctions
@@ -106,7 +106,7 @@ class Round:
         counts.update({choice: entry.value for choice, entry in self.hands.items()})
         return [counts[choice] for choice in range(len(self.question.choices))]
 
-    def merge(self, other: "Round") -> None:
+    def merge(self, other: Round) -> None:
         self.closed_at = min(self.closed_at, other.closed_at)
         for key, entry in other.answers.items():
             earlier, later = sorted((entry, self.answers.get(key, entry)), key=lambda candidate: candidate.time)
@@ -308,7 +308,7 @@ class ScoreSheet:
 
     # Two computers ----------------------------------------------------------------------------------------------------
 
-    def have_both_changed(self, other: "ScoreSheet") -> bool:
+    def have_both_changed(self, other: ScoreSheet) -> bool:
         return bool(self.changes - other.changes and other.changes - self.changes)
 
     def _forget_abandoned_steps(self) -> None:
@@ -317,7 +317,7 @@ class ScoreSheet:
             if vote.teaching is not None and vote.right is None and vote is not self.step:
                 del self.rounds[time]
 
-    def merge(self, file: "ScoreSheet", network: str = "") -> None:
+    def merge(self, file: ScoreSheet, network: str = "") -> None:
         file = deepcopy(file)
         for sheet in (self, file):
             sheet._forget_abandoned_steps()

@@ -56,5 +56,5 @@ def reaches_pypi_directly(settings: Settings) -> bool:
 def _may_replace_index(file: str) -> bool:
     try:
         return bool(INDEX_OPTION.search(Path(file).read_text(encoding="utf-8-sig")))
-    except (OSError, ValueError):  # such as a URL
+    except OSError, ValueError:  # such as a URL
         return True

@@ -37,7 +37,7 @@ def read_record() -> Record | None:
     """Return the record of the last installation, if there is a readable one."""
     try:
         return Record(**json.loads(RECORD.read_bytes()))
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return None
 
 

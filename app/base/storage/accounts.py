@@ -140,7 +140,7 @@ def read_accounts(database: TinyDB, where: Path) -> list[WalletAccount]:
     for document in database.table("accounts"):
         try:
             accounts.append(_read_account(document.doc_id - 1, document))
-        except (KeyError, TypeError, ValueError, AttributeError, ChainroomError):
+        except KeyError, TypeError, ValueError, AttributeError, ChainroomError:
             raise DamagedFile(f"account {document.doc_id - 1} is damaged", where) from None
     return sorted(accounts, key=lambda account: account.number)
 
@@ -185,7 +185,7 @@ def read_policy(document: Any) -> Policy:
         keys = tuple(bytes.fromhex(key) for key in document["public_keys"])
         threshold = document["threshold"]
         not_before_us = document.get("not_before_us", 0)
-    except (KeyError, TypeError, ValueError, AttributeError):
+    except KeyError, TypeError, ValueError, AttributeError:
         phrase = "a table with threshold, public_keys in hexadecimal and not_before_us"
         raise InvalidInput(
             "policy", document, "threshold, public_keys in hexadecimal and not_before_us", phrase=phrase

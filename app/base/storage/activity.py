@@ -61,7 +61,7 @@ def _identify_payment(transaction: object) -> str:
         match msgspec.msgpack.decode(msgspec.convert(transaction, bytes)):
             case [[_, authority, nonce, *_, action], _] if _is_payment(action):
                 return repr((authority, nonce))
-    except (msgspec.DecodeError, ValueError, RecursionError):  # such as one in Ethereum's format
+    except msgspec.DecodeError, ValueError, RecursionError:  # such as one in Ethereum's format
         pass
     return ""
 
@@ -81,7 +81,7 @@ def describe_activity(document: Mapping[str, Any]) -> str | None:
         commands = name_saved_commands(entry["command"] for entry in document["commands"])
         counts = Counter(saved.noun for saved in commands if saved.is_counted)
         counts["bookmark"] = len(document["bookmarks"])
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         return None
     parts = []
     kinds = [kind for kind in _COUNTED if counts[kind]]

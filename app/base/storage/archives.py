@@ -44,7 +44,7 @@ class RefusedArchive(UnreadableArchive):
 class Allowance:
     """What a zip file may still unpack to. ``outer`` is that of the zip file around it."""
 
-    def __init__(self, size_bytes: int, outer: "Allowance | None" = None) -> None:
+    def __init__(self, size_bytes: int, outer: Allowance | None = None) -> None:
         share = 1 if outer is None else INNER_SHARE
         self.depth: int = 0 if outer is None else outer.depth + 1
         self._size_bytes = size_bytes // share

@@ -175,7 +175,7 @@ def keep_copy(path: Path, keep_as: Path) -> None:
         os.link(path, second)
     except FileNotFoundError:
         return
-    except (OSError, AttributeError):
+    except OSError, AttributeError:
         if not path.exists():  # os.link is missing and can't tell
             return
         shutil.copy2(path, second)

@@ -94,7 +94,7 @@ def read_entries[T](
         for document in read_database(path, kind, on_notice).table(table):
             try:
                 entries.append(read(document))
-            except (ChainroomError, KeyError, IndexError, TypeError, ValueError, AttributeError):
+            except ChainroomError, KeyError, IndexError, TypeError, ValueError, AttributeError:
                 reason = f"{path}: entry {document.doc_id} is not valid"
     except StorageError as error:
         reason = str(error)
@@ -286,7 +286,7 @@ def _load(path: Path, kind: FileKind, on_notice: Notice) -> tuple[Tables, bool]:
     backup = backup_of(path)
     try:
         tables = read_tables(backup, kind)
-    except (MissingFile, DamagedFile):
+    except MissingFile, DamagedFile:
         if not problem:
             return {}, False
         raise DamagedFile(f"{problem}. There is no usable backup, so the file was left as it is") from None

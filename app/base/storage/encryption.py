@@ -83,7 +83,7 @@ def check_vault(vault: Mapping[str, Any], where: Path) -> tuple[bytes, bytes, Co
         box = bytes.fromhex(vault["box"])
         passes = vault["passes"]
         memory_bytes = vault["memory_bytes"]
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         raise DamagedFile("The wallet's encrypted recovery phrase is damaged", where) from None
     is_known = vault.get("kdf") == "argon2id" and len(salt) == argon2id.SALTBYTES and len(box) > SecretBox.NONCE_SIZE
     if not (is_known and type(passes) is type(memory_bytes) is int):

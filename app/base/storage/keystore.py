@@ -207,7 +207,7 @@ class Keystore:
             self._check_present()
         delete_database(self.path, self._on_notice)
 
-    def at(self, path: Path, first_address: Address | None = None) -> "Keystore":
+    def at(self, path: Path, first_address: Address | None = None) -> Keystore:
         """Return a keystore with the same options for a file. Without an address, it accepts any wallet there."""
         other = copy(self)
         other.path = path
@@ -247,7 +247,7 @@ class Keystore:
         return set_aside(self.path, "replaced")
 
     @contextlib.contextmanager
-    def replacing(self) -> "Iterator[Keystore]":
+    def replacing(self) -> Iterator[Keystore]:
         """Yield a temporary keystore for creating a new wallet, which then replaces this one. The old file is kept."""
         if not self.exists():
             yield self.at(self.path)

@@ -98,7 +98,7 @@ def check_encoding(encoding: str) -> None:
     """Raise InvalidInput unless a name is empty, or that of a text encoding."""
     try:
         "a".encode(encoding or "utf-8")
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         raise InvalidInput("encoding", encoding, "a name such as windows-1250, gbk or shift-jis") from None
 
 

@@ -54,7 +54,7 @@ def parse_phrases(content: bytes, where: str) -> list[StoredPhrase]:
             StoredPhrase(check_phrase(document["phrase"], LANGUAGE).text, max(1, int(document["accounts"])))
             for document in documents
         ]
-    except (ChainroomError, KeyError, TypeError, ValueError, AttributeError):
+    except ChainroomError, KeyError, TypeError, ValueError, AttributeError:
         raise DamagedFile("contains no valid recovery phrase", where) from None
 
 

@@ -126,9 +126,9 @@ def find_strategy(name: str) -> BuildStrategy:
     allowed = "a Python file with a function choose(own, public, is_new)"
     try:
         run_path(name)["choose"](1, 0, False)
-    except (KeyError, FileNotFoundError):
+    except KeyError, FileNotFoundError:
         raise InvalidInput("--strategy", name, f"{', '.join(STRATEGIES)}, or {allowed}", is_key=True) from None
-    except (MemoryError, OSError):  # not a mistake in the file
+    except MemoryError, OSError:  # not a mistake in the file
         raise
     except Exception as error:
         raise InvalidInput("--strategy", name, f"{allowed} ({type(error).__name__}: {error})", is_key=True) from None

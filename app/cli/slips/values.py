@@ -213,7 +213,7 @@ def correct_file(text: str) -> list[str]:
     return []
 
 
-def _correct_number(text: str, kind: "click.ParamType[Any]") -> list[str]:
+def _correct_number(text: str, kind: click.ParamType[Any]) -> list[str]:
     """Read commas for thousands or decimals, percentages, and names of nodes."""
     candidates = [text.replace(",", "."), re.sub(r"^n0*(?=\d)", "", text)]
     if re.fullmatch(r"[1-9]\d{0,2}([,. ]\d{3})+", text):
@@ -226,7 +226,7 @@ def _correct_number(text: str, kind: "click.ParamType[Any]") -> list[str]:
     return []
 
 
-def is_accepted(text: str, kind: "click.ParamType[Any]") -> bool:
+def is_accepted(text: str, kind: click.ParamType[Any]) -> bool:
     """Return whether click can convert a text."""
     with suppress(click.BadParameter):
         kind.convert(text, None, None)

@@ -128,7 +128,7 @@ def open_settings() -> Settings:
     return Settings(get_settings_file(), note)
 
 
-def open_wallets(*, must_exist: bool = False) -> "Wallets":
+def open_wallets(*, must_exist: bool = False) -> Wallets:
     """Return the wallet with its address book and labels. With ``must_exist``, raises MissingFile, StorageError."""
     from app.views.wallet.wallet import Wallets  # imports the engine
 

@@ -236,7 +236,7 @@ def restore_wallet(
         note(NOT_RESTORED)
 
 
-def _open_world(name: str) -> "World":
+def _open_world(name: str) -> World:
     from app.cli.run import reopen  # imports the engine
 
     return reopen(name).simulation.world

@@ -30,7 +30,7 @@ class Assignment(NamedTuple):
     student: str = ""
     """With the code of their link (app/course/students.py)."""
 
-    def within(self, lesson_set: LessonSet) -> "Assignment":
+    def within(self, lesson_set: LessonSet) -> Assignment:
         """Return the assignment with its lesson as a set has it, whose revision may be an earlier one."""
         members = {lesson.name: lesson for lesson in lesson_set.lessons}
         return self._replace(lesson=members.get(self.lesson.name, self.lesson))

@@ -78,7 +78,7 @@ class ClassList(NamedTuple):
     doubts: tuple[str, ...] = ()
     """The notes on lines that are left out or cut on a guess."""
 
-    def note_namesakes(self, labels: Sequence[str]) -> "ClassList":
+    def note_namesakes(self, labels: Sequence[str]) -> ClassList:
         """Return the list with a note on each student whose label is more than their name."""
         pairs = zip((member.name for member in self.members), labels, strict=True)
         renamed = ((name, label) for name, label in pairs if label != name)

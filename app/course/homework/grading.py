@@ -95,7 +95,7 @@ class HomeworkGrade(NamedTuple):
     fingerprint: str = ""
     """Of the lesson's text, if that came from a file or a link."""
 
-    def refuse(self, result: Result, reason: str) -> "HomeworkGrade":
+    def refuse(self, result: Result, reason: str) -> HomeworkGrade:
         """Return the row for a sound save that doesn't count."""
         return HomeworkGrade(self.student, self.lesson, steps="", result=result, file=self.file, reason=reason)
 

@@ -66,7 +66,7 @@ def prepare_link(text: str, saves: Saves) -> Job[tuple[Scenario | str | None, Sa
 def _read_shipped(kind: str, name: str, saves: Saves) -> tuple[Scenario | None, SaveDocument | None]:
     try:
         return (read_shipped_scenario(name), None) if kind == "scenario" else (None, saves.read(name))
-    except (MissingFile, FileNotFoundError):
+    except MissingFile, FileNotFoundError:
         raise MissingFile(f"there is no {kind.replace('play', 'recording')} '{name}'") from None
 
 
@@ -153,7 +153,7 @@ def _unpack(code: str) -> str:
     reader = zlib.decompressobj()
     try:
         text = reader.decompress(urlsafe_b64decode(code + "=" * (-len(code) % 4)), MAX_BYTES).decode()
-    except (ValueError, zlib.error):
+    except ValueError, zlib.error:
         text = ""
     if not (text and reader.eof):
         raise MissingFile("part of this link is missing: copy all of it again")

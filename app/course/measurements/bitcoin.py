@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from app.views.explorer.inspector.workbench import CoinChoice
 
 
-def _read_choice(probe: Probe) -> "CoinChoice | None":
+def _read_choice(probe: Probe) -> CoinChoice | None:
     from app.course.playgrounds.bitcoin import read_choice
 
     with suppress(InvalidInput):

@@ -113,7 +113,7 @@ def _describe_copy(height: int, forgery: str) -> dict[str, str]:
 
 
 @lru_cache(maxsize=32)
-def forge_block(headline: str, rooted: str, zeros: int = REAL_ZEROS, nonce: int | None = None) -> "RealBlock":
+def forge_block(headline: str, rooted: str, zeros: int = REAL_ZEROS, nonce: int | None = None) -> RealBlock:
     """Return the first block with a headline, the Merkle root of another one, and a target. Raises InvalidInput."""
     from app.views.explorer.inspector.workbench import edit_genesis
 
@@ -130,13 +130,13 @@ def try_nonces(headline: str, zeros: int) -> tuple[bytes, ...]:
     return tuple(hash_header(before_nonce + nonce.to_bytes(4, "little")) for nonce in range(TRIES))
 
 
-def mine_block(headline: str, zeros: int) -> "RealBlock":
+def mine_block(headline: str, zeros: int) -> RealBlock:
     """Return a forged block with the best of those nonces. Raises InvalidInput."""
     hashes = try_nonces(headline, zeros)
     return forge_block(headline, headline, zeros, hashes.index(min(hashes)))
 
 
-def passes(block: "RealBlock", check: str) -> bool:
+def passes(block: RealBlock, check: str) -> bool:
     """Return whether a block passes one of the inspector's checks."""
     return any(found.name == check and found.finding == "ok" for found in block.checks)
 

@@ -56,7 +56,7 @@ def _limit(height: int) -> int:
     return max(0, min(ANY_HEIGHT, int(height)))
 
 
-def _find_theft(probe: Probe, lacks: str, until: int) -> "Finding | None":
+def _find_theft(probe: Probe, lacks: str, until: int) -> Finding | None:
     from app.views.explorer.inspector.adversary import find_theft
 
     with suppress(InvalidInput):

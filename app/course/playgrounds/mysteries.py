@@ -65,7 +65,7 @@ class Mystery(NamedTuple):
     clues: tuple[int, ...]
     simulation: Simulation
 
-    def diagnose(self) -> "Diagnosis":
+    def diagnose(self) -> Diagnosis:
         """Return the model's answer, from the same node's records."""
         from chain.analytics.diagnosis import diagnose
 

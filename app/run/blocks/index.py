@@ -40,7 +40,7 @@ class Selection(LazyList[TransactionRecord]):
 
     __slots__ = ("_indices", "_records")
 
-    def __init__(self, records: TransactionRecords, indices: "array[int]") -> None:
+    def __init__(self, records: TransactionRecords, indices: array[int]) -> None:
         self._records = records
         self._indices = indices
 
@@ -54,7 +54,7 @@ class Selection(LazyList[TransactionRecord]):
         """Return how many were submitted before a time, without unpacking any."""
         return bisect_left(self._indices, self._records.count_submitted(time_us - 1))
 
-    def merge(self, indices: Iterable[int]) -> "Selection":
+    def merge(self, indices: Iterable[int]) -> Selection:
         """Return them together with other transactions, in order of publication."""
         return Selection(self._records, array("i", sorted((*self._indices, *indices))))
 
@@ -134,7 +134,7 @@ class RunIndex:
         if not self._branch:  # build the branch now, so that the first page does not wait for it
             self.get_branch(world.tree.get_best(world.now_us))
 
-    def copy_for(self, world: World) -> "RunIndex":
+    def copy_for(self, world: World) -> RunIndex:
         """Return the index of an earlier state of the same run, without unpacking transactions and receipts again."""
         blocks = min(self._counts[0], len(world.tree))
         transactions = min(self._counts[1], len(world.transactions))
@@ -145,7 +145,7 @@ class RunIndex:
         other.update(world)
         return other
 
-    def _copy_blocks(self, later: "RunIndex", world: World, count: int) -> None:
+    def _copy_blocks(self, later: RunIndex, world: World, count: int) -> None:
         for block in world.tree.records[:count]:
             self._add_block(world, block)
         for party, transfers in later.token_transfers.items():
@@ -164,7 +164,7 @@ class RunIndex:
             if index < count:
                 self._add_mention(address, index)
 
-    def _copy_transactions(self, later: "RunIndex", records: TransactionRecords, count: int) -> None:
+    def _copy_transactions(self, later: RunIndex, records: TransactionRecords, count: int) -> None:
         for record in records[:count]:
             self.transaction_hashes.add(record.id)
         for address, indices in later.payments.items():

@@ -60,7 +60,7 @@ class _Arrivals:
         self._arrived: list[tuple[int, int]] = []
         self._awaited: list[BlockRecord] = []
 
-    def update(self, known: "KnownChain") -> list[tuple[int, int]]:
+    def update(self, known: KnownChain) -> list[tuple[int, int]]:
         """Return the time and height of each, in order. An arrival that is still to come may change."""
         new = get_contested(known.world)[len(self._arrived) + len(self._awaited) :]
         blocks = [*self._awaited, *new]

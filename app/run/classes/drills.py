@@ -26,7 +26,7 @@ class DrillTotals:
     """Orders the drills. Those of earlier releases have their position instead, since their time is unknown."""
 
     @property
-    def content(self) -> "DrillTotals":
+    def content(self) -> DrillTotals:
         """What all copies of the drill have in common."""
         return replace(self, revealed_ms=0)
 

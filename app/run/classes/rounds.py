@@ -89,7 +89,7 @@ class Round(msgspec.Struct, frozen=True, omit_defaults=True):
         is_answered = any(answer.choice is not None for answer in self.answers)
         return is_answered or any(self.unnamed.values()) or any(self.hands.values())
 
-    def is_same_kind(self, other: "Round") -> bool:
+    def is_same_kind(self, other: Round) -> bool:
         """Return whether changes between two rounds may be counted. Beside named answers, they give a poll away.
 
         Only a poll is sure to stay anonymous: another round gets its names when an answer is called right.
@@ -109,7 +109,7 @@ class Round(msgspec.Struct, frozen=True, omit_defaults=True):
         phones = self.count_phones()
         return [phones[choice] + self.hands.get(choice, 0) for choice in range(len(self.choices))]
 
-    def add_answers(self, answers: Iterable[Answer]) -> "Round":
+    def add_answers(self, answers: Iterable[Answer]) -> Round:
         """Return the round with more answers. Of two by the same student, the later one stays."""
         latest = {answer.student: answer for answer in self.answers}
         for answer in answers:
@@ -117,7 +117,7 @@ class Round(msgspec.Struct, frozen=True, omit_defaults=True):
                 latest[answer.student] = answer
         return replace(self, answers=tuple(latest.values()))
 
-    def reassign(self, new_ids: dict[str, str]) -> "Round":
+    def reassign(self, new_ids: dict[str, str]) -> Round:
         """Return the round after some students' ids have been replaced. If both have voted, the later vote stays."""
         if new_ids.keys().isdisjoint(answer.student for answer in self.answers):
             return self
@@ -125,7 +125,7 @@ class Round(msgspec.Struct, frozen=True, omit_defaults=True):
         moved = (replace(answer, student=new_ids.get(answer.student, answer.student)) for answer in ranked)
         return replace(self, answers=tuple({answer.student: answer for answer in moved}.values()))
 
-    def hide_voters(self) -> "Round":
+    def hide_voters(self) -> Round:
         """Return the round as it may be written. If it is anonymous, only the totals remain."""
         if not (self.answers and self.is_anonymous):
             return self

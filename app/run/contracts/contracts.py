@@ -419,7 +419,7 @@ def describe_log(log: Log, abi: Abi, holders: Holders) -> tuple[str, str]:
 def _show(kind: AbiType | None, value: Any, holders: Holders) -> str:
     try:
         return str(value) if kind is None else write_value(kind, value, holders)
-    except (TypeError, AttributeError, ValueError):  # logs hold only the hash of a long indexed value
+    except TypeError, AttributeError, ValueError:  # logs hold only the hash of a long indexed value
         return f"0x{value.hex()}" if isinstance(value, bytes) else str(value)
 
 

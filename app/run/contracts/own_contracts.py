@@ -38,7 +38,7 @@ class NewContract(NamedTuple):
     """How it was compiled, where that is not what the source asks for."""
     warnings: tuple[CompilerProblem, ...] = ()
 
-    def avoid_names(self, taken: Set[str]) -> "NewContract":
+    def avoid_names(self, taken: Set[str]) -> NewContract:
         """Return the same contracts, with numbers after the names that are taken."""
         names: dict[str, str] = {}
         for artifact in (self.artifact, *self.companions):

@@ -43,7 +43,7 @@ class FeeChoice(Struct, frozen=True):
         fees = self.gas_limit, self.max_fee_per_gas, self.tip_per_gas
         return Transaction(world.setup.ledger.chain_id, authority, nonce, *fees, action)
 
-    def after_trial(self, gas_used: int | None, authority: bytes | Policy | None) -> "FeeChoice":
+    def after_trial(self, gas_used: int | None, authority: bytes | Policy | None) -> FeeChoice:
         """Return this fee for code that has used so much gas in a trial, if any has run."""
         if gas_used is None:
             return self

@@ -71,7 +71,7 @@ class Income(NamedTuple):
         """What stays the same while more rewards are folded into the row."""
         return (self.source, self.state, self.instead) if self.source in _FOLDED else (self.source, self.block.index)
 
-    def unfold(self) -> list["Income"]:
+    def unfold(self) -> list[Income]:
         """Return a row for each credit, newest first."""
         return [self._replace(credits=(credit,)) for credit in reversed(self.credits)]
 

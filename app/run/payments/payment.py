@@ -20,7 +20,7 @@ FAUCET_AMOUNT: Final = 100 * COIN
 class TokenAmount(NamedTuple):
     """The tokens of a payment."""
 
-    token: "Token"
+    token: Token
     units: int
     is_declined: bool = False
     """Whether the token has answered ``false`` and moved nothing, which ERC-20 allows instead of failing."""

@@ -69,7 +69,7 @@ class Move(NamedTuple):
 class TransactionView(Struct, frozen=True, dict=True, eq=False):
     """A transaction at one moment."""
 
-    observer: "TransactionViews"
+    observer: TransactionViews
     submission: Submission
     standing: Standing | Literal["refused"]
     block: BlockRecord | None = None
@@ -185,14 +185,14 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
         return self.submission.origin if self.observer.node is None else self.observer.node
 
     @property
-    def at_node(self) -> "TransactionView":
+    def at_node(self) -> TransactionView:
         return self._see_from(self.node)
 
     @property
-    def in_network(self) -> "TransactionView":
+    def in_network(self) -> TransactionView:
         return self._see_from(None)
 
-    def _see_from(self, node: NodeId | None) -> "TransactionView":
+    def _see_from(self, node: NodeId | None) -> TransactionView:
         return self if node == self.observer.node else self.observer.see_from(node).get(self.submission)
 
     @cached_property
@@ -374,7 +374,7 @@ class TransactionViews:
         self._queues: dict[NodeId, dict[Hash, Turn]] = {}
         self._others: dict[NodeId | None, TransactionViews] = {}
 
-    def see_from(self, node: NodeId | None) -> "TransactionViews":
+    def see_from(self, node: NodeId | None) -> TransactionViews:
         """Return the views of another observer at the same moment."""
         if node == self.node:
             return self

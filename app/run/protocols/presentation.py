@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import cache, cached_property
 from importlib import import_module
 from importlib.util import find_spec
-from typing import Any, Final, Literal, NamedTuple, Optional
+from typing import Any, Final, Literal, NamedTuple
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -219,7 +219,7 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """Returns protocol-specific changes to a node."""
     draw: Callable[[Board], None] = draw_nodes
     """Fills the consensus page."""
-    choose: Callable[[Any], Optional["Presentation"]] = lambda _: None
+    choose: Callable[[Any], Presentation | None] = lambda _: None
     """Takes the rules of a run. Returns the presentation of its variant, if the protocol has several."""
 
     @cached_property

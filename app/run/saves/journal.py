@@ -412,7 +412,7 @@ def _get_marker(path: Path) -> Path:
 def _read_time(path: Path) -> float:
     try:
         return _read(path).written_s
-    except (OSError, NewerFile):
+    except OSError, NewerFile:
         return 0.0
 
 
@@ -444,7 +444,7 @@ def _read(path: Path) -> _JournalContent:
             addition = _decode_line(line, path)
             checksum = _check_line(line, checksum)
             run.add(addition)
-        except (msgspec.DecodeError, InvalidReplay, ValueError, LookupError, TypeError, RecursionError):
+        except msgspec.DecodeError, InvalidReplay, ValueError, LookupError, TypeError, RecursionError:
             if _is_complete(line):
                 damaged_line = number
             break

@@ -61,7 +61,7 @@ def repair_run(lines: Sequence[bytes]) -> RepairedRun | None:
         simulation, count = _execute(recorded)
         if 0 < count < len(recorded):
             simulation, count = _execute(recorded[:count])
-    except (ChainroomError, OSError):  # the scenario or its rules version is lost
+    except ChainroomError, OSError:  # the scenario or its rules version is lost
         return None
     if not count:
         return None

@@ -31,7 +31,7 @@ class Checkpoints:
         self._points = points or []
         self._kept_s = 0.0
 
-    def copy_until(self, at_us: TimeUs) -> "Checkpoints":
+    def copy_until(self, at_us: TimeUs) -> Checkpoints:
         """Return those that a branch from this time shares."""
         return Checkpoints([point for point in self._points if point.now_us <= at_us])
 

@@ -211,7 +211,7 @@ def _iter_shortcuts(origin: Simulation, commands: Sequence[CommandEntry], at_us:
 def _read_contents(path: Path) -> _Contents:
     try:
         return msgspec.json.decode(read_head(path), type=_Contents)
-    except (OSError, StorageError, msgspec.DecodeError):
+    except OSError, StorageError, msgspec.DecodeError:
         return _Contents([], is_pure=False)
 
 

@@ -172,7 +172,7 @@ def _open_keys(vault: object, password: Secret[str], source: Path) -> list[bytes
         keys = [bytes.fromhex(key) for key in json.loads(text.reveal())]
     except WrongPassword:
         raise WrongPassword("this is not the password that the class was exported with", source) from None
-    except (DamagedFile, KeyError, TypeError, ValueError):
+    except DamagedFile, KeyError, TypeError, ValueError:
         raise damaged from None
     if any(len(key) != SecretBox.KEY_SIZE for key in keys):
         raise damaged

@@ -24,7 +24,7 @@ from chain.units import SECOND
 from chain.wallet.address import encode_address
 
 analytics = build_router("analytics")
-_known: "WeakKeyDictionary[SessionHost, Readings]" = WeakKeyDictionary()
+_known: WeakKeyDictionary[SessionHost, Readings] = WeakKeyDictionary()
 
 
 class NowModel(BaseModel):

@@ -76,7 +76,7 @@ async def load_state(caller: Caller, raw: bytes) -> bool:
         block = dump.get("block") or {}
         height = read_number(block.get("number", 0))
         time_s = read_number(block.get("timestamp", 0), 10**11)
-    except (zlib.error, AttributeError, EOFError, LookupError, OSError, RecursionError, TypeError, ValueError):
+    except zlib.error, AttributeError, EOFError, LookupError, OSError, RecursionError, TypeError, ValueError:
         sentence = f"The state must be what anvil_dumpState returns. These {len(raw)} bytes are not."
         raise InvalidInput("state", f"{len(raw)} bytes", "what anvil_dumpState returns", sentence=sentence) from None
     if "chainroom" in dump and _is_like_this_chain(caller, dump["chainroom"]):

@@ -30,7 +30,7 @@ class PendingBlock(NamedTuple):
             and pool[: len(self.candidates)] == self.candidates
         )
 
-    def extend(self, pool: tuple[SignedTransaction, ...]) -> "PendingBlock":
+    def extend(self, pool: tuple[SignedTransaction, ...]) -> PendingBlock:
         """Return the block with the rest of a pool that begins with its candidates."""
         if len(pool) == len(self.candidates):
             return self

@@ -230,5 +230,5 @@ async def talk(socket: WebSocket) -> None:
         async with asyncio.TaskGroup() as both:
             both.create_task(hear())
             both.create_task(send_news())
-    except* (RuntimeError, TimeoutError, WebSocketDisconnect):
+    except* RuntimeError, TimeoutError, WebSocketDisconnect:
         pass

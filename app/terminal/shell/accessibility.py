@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from textual.widgets import Input, TextArea
 
 
-def is_field(widget: Widget | None) -> "TypeGuard[Input | TextArea]":
+def is_field(widget: Widget | None) -> TypeGuard[Input | TextArea]:
     """Return whether the user types into a widget. TextArea is slow to import, so it may not be there yet."""
     return hasattr(type(widget), "cursor_screen_offset")
 

@@ -16,15 +16,15 @@ if TYPE_CHECKING:
 class Aim(NamedTuple):
     """It lasts from the opening of a menu until the chosen entry has taken effect (``app/terminal/aiming.py``)."""
 
-    stage: "Widget | None"
+    stage: Widget | None
     """The page, or the numbered view."""
-    world: "World"
-    at_us: "TimeUs"
-    location: "Location"
-    item: "Entity | None"
+    world: World
+    at_us: TimeUs
+    location: Location
+    item: Entity | None
     """The selected entity, or else the stage's subject. The menu is named after it."""
-    chosen: "tuple[Entity | None, Explanation | None]"
+    chosen: tuple[Entity | None, Explanation | None]
     """The entity and the explanation of the selected line."""
-    subject: "Entity | None"
-    lists: "tuple[LinesWidget, ...]"
+    subject: Entity | None
+    lists: tuple[LinesWidget, ...]
     """The stage's lists, each of which keeps the item under its cursor meanwhile."""

@@ -119,7 +119,7 @@ class InputDecoder:
         parser = XTermParser()  # a new one, since an unknown sequence stays in it
         try:
             messages = list(parser.feed(sequence))
-        except (ValueError, OverflowError):  # a number that is no character
+        except ValueError, OverflowError:  # a number that is no character
             return []
         match messages:
             case [events.Resize(size=cells, pixel_size=pixels)] if cells and pixels:

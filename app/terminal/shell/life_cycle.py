@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 class LifeCycle:
     """Says what the run can take at the moment. ``app/terminal/delivery.py`` acts on it."""
 
-    def __init__(self, app: App[Any], waits: Waits, get_session: "Callable[[], Session | None]") -> None:
+    def __init__(self, app: App[Any], waits: Waits, get_session: Callable[[], Session | None]) -> None:
         self._app = app
         self._waits = waits
         self._get_session = get_session

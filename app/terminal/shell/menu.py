@@ -51,8 +51,8 @@ class MenuEntry(NamedTuple):
     """Synonyms for the search, besides those of its title."""
     weight: float = 1.0
     """Below 1 if it gives way to others that a search matches as well."""
-    group: "tuple[MenuEntry, ...]" = ()
-    unlisted: "tuple[MenuEntry, ...]" = ()
+    group: tuple[MenuEntry, ...] = ()
+    unlisted: tuple[MenuEntry, ...] = ()
     """What only a search finds."""
 
 

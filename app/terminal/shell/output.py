@@ -34,7 +34,7 @@ class Changes(CompositorUpdate):
         self._shown = shown
         self._is_synced = is_synced
 
-    def render_segments(self, console: "Console") -> str:
+    def render_segments(self, console: Console) -> str:
         """Return what to write to the terminal."""
         update = self._update
         output: list[str] = []
@@ -55,7 +55,7 @@ class Changes(CompositorUpdate):
         return "".join(output)
 
 
-def _render_cells(cells: list[Any], colours: "ColorSystem") -> "Iterator[str]":
+def _render_cells(cells: list[Any], colours: ColorSystem) -> Iterator[str]:
     """Yield the text and the codes for neighbouring cells. The terminal has no style before and after them."""
     before = None
     for style, alike in groupby(cells, itemgetter(1)):
@@ -70,7 +70,7 @@ def _render_cells(cells: list[Any], colours: "ColorSystem") -> "Iterator[str]":
 
 
 @lru_cache(maxsize=1024)
-def _switch_style(before: Style | None, after: Style | None, colours: "ColorSystem") -> str:
+def _switch_style(before: Style | None, after: Style | None, colours: ColorSystem) -> str:
     """Return the codes that lead from one style to the next. In a drawing, mostly the background stays."""
     if not after:
         return RESET
@@ -80,7 +80,7 @@ def _switch_style(before: Style | None, after: Style | None, colours: "ColorSyst
     return f"{RESET if before else ''}\x1b[{Strip.render_ansi(after, colours)}m"
 
 
-def _find_changes(row: list[Any], x: int, strip: Strip) -> "Iterator[tuple[int, int]]":
+def _find_changes(row: list[Any], x: int, strip: Strip) -> Iterator[tuple[int, int]]:
     """Yield the ranges of the row that a strip changes, and update it. Cells are None if some characters are wide."""
     end = x + strip.cell_length
     if not is_narrow(strip.text):

@@ -123,8 +123,8 @@ class Pace:
 class Choosing(_Base):
     """Mixin for screens and views with selectable lines."""
 
-    app: "Program"
-    screen: "RunScreen"  # a screen's ``screen`` is itself
+    app: Program
+    screen: RunScreen  # a screen's ``screen`` is itself
     FRAMES: ClassVar[int] = 3
     """Frames between updates of its slow parts while the run is playing."""
 
@@ -190,7 +190,7 @@ class Choosing(_Base):
         return None, None
 
     @property
-    def aim(self) -> "Aim | None":
+    def aim(self) -> Aim | None:
         """What a menu that was opened here is about."""
         return self.app.get_aim(self)
 

@@ -96,7 +96,7 @@ class Program(BaseApp):
     Such a program has none of the user's wallets, labels or contacts (``WalletProgram.keystore``).
     """
 
-    def __init__(self, saves: "Callable[[], Saves] | None" = None, ascii_glyphs: bool = False) -> None:
+    def __init__(self, saves: Callable[[], Saves] | None = None, ascii_glyphs: bool = False) -> None:
         allow_unresolved_annotations()
         disable_markup()
         keep_numbers_on_one_line()
@@ -273,7 +273,7 @@ class Program(BaseApp):
         """Whether the run on screen is a visit, from which there is a way back to the user's own."""
         return self.session is not None and self.session.tag.is_visit and not self.is_following
 
-    def is_closed_to_class(self, session: "Session") -> bool:
+    def is_closed_to_class(self, session: Session) -> bool:
         """Return whether this program serves a class that must not move into a run, because another class is in it."""
         if self.class_run is None or self.class_run in (session, session.parent):
             return False
@@ -282,18 +282,18 @@ class Program(BaseApp):
         return has_other_class(self.saves, session, self.class_run)
 
     @property
-    def run_shown(self) -> "Session":
+    def run_shown(self) -> Session:
         """The run on screen. It exists from the first paint on."""
         assert self.session is not None
         return self.session
 
     @property
-    def world(self) -> "World":
+    def world(self) -> World:
         """The tables of the run on screen, which must exist."""
         return self.run_shown.simulation.world
 
     @property
-    def ledger(self) -> "LedgerParameters":
+    def ledger(self) -> LedgerParameters:
         """Its ledger parameters."""
         return self.world.setup.ledger
 
@@ -307,7 +307,7 @@ class Program(BaseApp):
         """Return what follows each line of a list: an empty line for fingers."""
         return "\n " if self.has_class("-touched") else ""
 
-    def list_mining_accounts(self) -> "set[Address]":
+    def list_mining_accounts(self) -> set[Address]:
         """Return the user's accounts that a miner has been told to pay in this run."""
         paid = {payee.address for payee in self.world.tables.payees}
         return paid and paid.intersection(self.own_addresses)  # without any, the wallet needn't be loaded
@@ -330,7 +330,7 @@ class Program(BaseApp):
         """Return why a command can't be done now, on a screen and with an item; empty if it can."""
         return ""
 
-    def submit(self, command: "Command") -> bool:
+    def submit(self, command: Command) -> bool:
         """Apply a command now. Return whether it was accepted."""
         session = self.session
         return session is not None and self.attempt(lambda: session.submit(command))
@@ -346,7 +346,7 @@ class Program(BaseApp):
         self.show()
         return True
 
-    def guard(self, act: "Callable[[Session], object]") -> None:
+    def guard(self, act: Callable[[Session], object]) -> None:
         """Run an action on the session. A replay that diverges from its recording stops with an error."""
         if self.session is None:
             return
@@ -366,15 +366,15 @@ class Program(BaseApp):
         """Start another future that has only so many of the commands. Return whether it has begun."""
 
     @abstractmethod
-    def list_unsaved(self) -> "list[Session]":
+    def list_unsaved(self) -> list[Session]:
         """Return the open runs, besides the one on screen, that may have no save."""
 
     @abstractmethod
-    async def switch_future(self, session: "Session") -> None:
+    async def switch_future(self, session: Session) -> None:
         """Switch to another future and pause this one."""
 
     @abstractmethod
-    def open_run(self, source: "Source") -> None:
+    def open_run(self, source: Source) -> None:
         """Leave this run and open another."""
 
     # Pages ------------------------------------------------------------------------------------------------------------
@@ -466,14 +466,14 @@ class Program(BaseApp):
     # The user's files. Storage is imported on first use, so that it doesn't delay the first paint.
 
     @cached_property
-    def settings(self) -> "Settings":
+    def settings(self) -> Settings:
         """The user's preferences."""
         from app.base.storage.settings import Settings
 
         return Settings(get_settings_file(), self.show_notice)
 
     @cached_property
-    def saves(self) -> "Saves":
+    def saves(self) -> Saves:
         """The saved runs. Whoever has opened them, their notices go to the screen."""
         from app.base.storage.saves import Saves
 

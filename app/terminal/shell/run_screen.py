@@ -182,7 +182,7 @@ class RunScreen(Phased, Selecting, BaseScreen):
         """Show changes made in a dialog or another page at once."""
         self.app.show()
 
-    def show(self, session: "Session") -> None:
+    def show(self, session: Session) -> None:
         """Update the body to the run at the cursor, also in a window that is too small, where keys still act on it."""
         self.show_body(session)
 
@@ -227,7 +227,7 @@ class RunScreen(Phased, Selecting, BaseScreen):
         elif invitation is not None and self._invitation_bar is not None:
             self._invitation_bar.show(invitation)
 
-    def show_body(self, session: "Session") -> None:
+    def show_body(self, session: Session) -> None:
         """Update the widgets between the bars."""
 
     def get_focused_entity(self) -> Entity | None:
@@ -260,7 +260,7 @@ class RunScreen(Phased, Selecting, BaseScreen):
 
     # Actions: the clock ----------------------------------------------------------------------------------------------
 
-    def _steer(self, act: "Callable[[Session], object]") -> None:
+    def _steer(self, act: Callable[[Session], object]) -> None:
         """Change the clock or the cursor, and show it. While the program starts, there is no run yet."""
         self.app.guard(act)
         self.app.show()

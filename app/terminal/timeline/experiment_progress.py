@@ -55,7 +55,7 @@ class ExperimentProgress:
         self._app.withdraw(lambda notice: str(notice.message) == self._notice)
 
     @contextmanager
-    def running(self) -> Iterator["ExperimentProgress"]:
+    def running(self) -> Iterator[ExperimentProgress]:
         """Show the progress until the work ends."""
         self.report(self._stage)
         timer = self._app.set_interval(TICK_S, self._tick)

@@ -294,7 +294,7 @@ class TourGuide:
         app.show_notice(f"{message} To start it again, press {way_back}.", lasts_s=ENDING_NOTICE_S)
         app.show()
 
-    def _remember(self, name: str, value: "Value") -> None:
+    def _remember(self, name: str, value: Value) -> None:
         """Change a setting. If it can't be stored, it still holds until the program ends."""
         try:
             self._app.settings.change(name, value)

@@ -28,13 +28,13 @@ if TYPE_CHECKING:
 class ContractLookup(Protocol):
     """What the wallet needs to know about contracts, which are a layer above it."""
 
-    def describe_call(self, action: "Call | Create") -> Sequence[tuple[str, str, bool]]:
+    def describe_call(self, action: Call | Create) -> Sequence[tuple[str, str, bool]]:
         """Return what a contract call does, for the dialogs in which it is signed."""
 
-    def preview(self, sender: "Address", transaction: "Transaction") -> "Preview":
+    def preview(self, sender: Address, transaction: Transaction) -> Preview:
         """Return what a transaction would do, and the warnings about it."""
 
-    def name_code(self, action: "Call | Create") -> str:
+    def name_code(self, action: Call | Create) -> str:
         """Return the name of the called or created contract; empty if unknown."""
 
 
@@ -43,10 +43,10 @@ class WalletProgram(Program):
 
     has_throwaway_file = True
     """Whether the program opens and stores the user's throwaway accounts."""
-    arrival: "Arrival | None" = None
+    arrival: Arrival | None = None
     """None unless the moment on screen has a bookmark."""
-    _payments: "Payments | None" = None
-    _first_selected: "tuple[str, Address | None] | None" = None
+    _payments: Payments | None = None
+    _first_selected: tuple[str, Address | None] | None = None
     """The id of a recording's future, and the account that was selected when it was opened."""
 
     @property
@@ -55,7 +55,7 @@ class WalletProgram(Program):
         """What the wallet knows about contracts."""
 
     @cached_property
-    def keystore(self) -> "Keystore":
+    def keystore(self) -> Keystore:
         """The selected wallet. Labels, contacts and the other wallets are in its folder, and an audience has none."""
         from app.base.storage.keystore import Keystore
         from app.base.storage.wallet_files import choose_path
@@ -65,7 +65,7 @@ class WalletProgram(Program):
         return Keystore(choose_path(folder, self.settings), auto_lock_s=auto_lock_s, on_notice=self.show_notice)
 
     @cached_property
-    def wallets(self) -> "Wallets":
+    def wallets(self) -> Wallets:
         """The user's accounts, address book and labels, and the keys while the wallet is unlocked."""
         from app.base.storage.throwaway_file import ThrowawayFile
         from app.views.wallet.wallet import Wallets
@@ -77,17 +77,17 @@ class WalletProgram(Program):
         )
 
     @property
-    def lesson_account(self) -> "WalletAccount | None":
+    def lesson_account(self) -> WalletAccount | None:
         """The learner's account while they play a lesson on figures. It is in no wallet file."""
         return None
 
     @property
-    def account(self) -> "WalletAccount | None":
+    def account(self) -> WalletAccount | None:
         """The account with which the user acts."""
         return self.lesson_account or self.wallets.account
 
     @property
-    def authors_account(self) -> "WalletAccount | None":
+    def authors_account(self) -> WalletAccount | None:
         """The account with which the captions on screen were written, unless the wallet has it. It is only shown."""
         session = self.session
         if session is None or not (session.bookmarks or session.parent):
@@ -111,7 +111,7 @@ class WalletProgram(Program):
 
         return is_narrated(self.run_shown, is_presenting=self.is_presenting)
 
-    def _has_own_account(self, session: "Session") -> bool:
+    def _has_own_account(self, session: Session) -> bool:
         """Return whether the user has payments in a run, or has made or selected an account since it was opened."""
         if session.has_own_account or session.catch_up_us is not None:
             return session.has_own_account
@@ -125,18 +125,18 @@ class WalletProgram(Program):
         return session.has_own_account
 
     @property
-    def shown_account(self) -> "WalletAccount | None":
+    def shown_account(self) -> WalletAccount | None:
         """The account that the Wallet screen shows."""
         return self.authors_account or self.account
 
     @property
-    def own_addresses(self) -> "tuple[Address, ...]":
+    def own_addresses(self) -> tuple[Address, ...]:
         if lent := self.authors_account or self.lesson_account:
             return (lent.address,)
         return tuple(account.address for account in self.wallets.get_all() if not account.is_watch_only)
 
     @abstractmethod
-    def get_view(self, name: str = "") -> "View | None":
+    def get_view(self, name: str = "") -> View | None:
         """Return a numbered view; by default, the visible one."""
 
     async def run_in_wallet(self, action: str) -> None:
@@ -150,7 +150,7 @@ class WalletProgram(Program):
         return self._payments is not None
 
     @property
-    def payments(self) -> "Payments":
+    def payments(self) -> Payments:
         """The user's payments in the current run, which must exist."""
         from app.views.wallet.payments import Payments
 

@@ -35,7 +35,7 @@ class BrailleCanvas:
         self.bits = [bytearray(width) for _ in range(height)]
         self.pens = [bytearray(width) for _ in range(height)]
 
-    def copy(self) -> "BrailleCanvas":
+    def copy(self) -> BrailleCanvas:
         """Return an independent copy."""
         twin = BrailleCanvas(0, 0)
         twin.width, twin.height = self.width, self.height

@@ -57,11 +57,11 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
     class RowChosen(Message):
         """The cursor moved to another row."""
 
-        table: "VirtualTable"
+        table: VirtualTable
         row: int
 
         @property
-        def control(self) -> "VirtualTable":
+        def control(self) -> VirtualTable:
             """The table, for ``@on(..., selector)``."""
             return self.table
 

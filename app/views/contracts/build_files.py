@@ -75,7 +75,7 @@ def _parse(data: bytes | msgspec.Raw | None) -> Mapping[str, Any]:
     """Return a JSON object; an empty one for anything else."""
     try:
         return get_table(msgspec.json.decode(data or b""))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
 
 
@@ -121,7 +121,7 @@ class BuildReader:
             give_way()
             try:
                 self._builds[path] = msgspec.json.decode(read_file(path) or b"", type=_BuildInfo)
-            except (ValueError, RecursionError):
+            except ValueError, RecursionError:
                 self._builds[path] = _BuildInfo()
         return self._builds[path]
 

@@ -117,7 +117,7 @@ def _read_heads(path: str) -> tuple[_Head, ...]:
     try:
         codes = msgspec.json.decode(read_file(Path(path)) or b"", type=_Codes)
         return _read_head(codes.deployed_bytecode), _read_head(codes.bytecode)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return ()
 
 

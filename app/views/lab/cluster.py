@@ -53,7 +53,7 @@ def work_on_cluster[T, R](tasks: Iterable[T], work: Callable[[T], R], address: s
             raise WorkInterrupted(
                 "Several Dask workers crashed while working on the same run, perhaps for lack of memory."
             ) from None
-        except (CancelledError, OSError, distributed.client.ClosedClientError):
+        except CancelledError, OSError, distributed.client.ClosedClientError:
             raise WorkInterrupted(f"The connection to the Dask scheduler at {address} was lost.") from None
 
 
@@ -122,7 +122,7 @@ class _Cluster:
         """The scheduler computes nothing, but imports the function that it hands out."""
         try:
             self._client.run_on_scheduler(compute_engine_hash)
-        except (ImportError, AttributeError):
+        except ImportError, AttributeError:
             raise _describe_other_release(f"The Dask scheduler at {self._address}") from None
 
     def _check_workers(self) -> None:

@@ -59,7 +59,7 @@ class Listing:
     Only the ``view`` of a payment depends on the moment. Here, it is that of some earlier frame.
     """
 
-    def __init__(self, views: TransactionViews, address: Address, most: int, earlier: "Listing | None" = None) -> None:
+    def __init__(self, views: TransactionViews, address: Address, most: int, earlier: Listing | None = None) -> None:
         self.views = views
         self.address = address
         self.most = most

@@ -85,7 +85,7 @@ def parse_labels(text: str) -> ParsedLabels:
 def _parse_line(line: str) -> Record:
     try:
         record = json.loads(line, parse_constant=int)  # refuses NaN, which isn't JSON
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         record = None
     if not isinstance(record, dict):  # not quoted: it could be a password file
         sentence = "Each line must be one JSON object."

@@ -141,7 +141,7 @@ def parse_proposal(text: str, ledger: LedgerParameters) -> MultisigProposal:
         entries = [
             (bytes.fromhex(entry["public_key"]), bytes.fromhex(entry["signature"])) for entry in document["signatures"]
         ]
-    except (KeyError, TypeError, ValueError, AttributeError):
+    except KeyError, TypeError, ValueError, AttributeError:
         raise InvalidInput("proposal", text[:40], "transaction and signatures in hexadecimal") from None
     proposal = build_proposal(decode(Transaction, data), ledger)
     return _add(proposal, [_check_signature(proposal, key, signature) for key, signature in entries])
@@ -152,7 +152,7 @@ def _parse_json(text: str) -> dict[str, Any]:
         raise InvalidInput("length of the proposal", len(text), f"at most {LIMIT_CHARACTERS:,} characters")
     try:
         document = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         document = None
     if not isinstance(document, dict) or document.get("kind") != _KIND:
         sentence = "Paste the full text of a partially signed payment, including its braces."

@@ -38,15 +38,15 @@ Data = bytes | memoryview
 class Observer(Protocol):
     """Receives the events of an execution. Disables translation of hot code."""
 
-    def on_enter(self, frame: "Frame") -> None:
+    def on_enter(self, frame: Frame) -> None:
         """Called before a frame runs, after its money has been transferred."""
         return
 
-    def on_step(self, frame: "Frame", pc: int, opcode: int) -> None:
+    def on_step(self, frame: Frame, pc: int, opcode: int) -> None:
         """Called before an opcode runs."""
         return
 
-    def on_leave(self, frame: "Frame") -> None:
+    def on_leave(self, frame: Frame) -> None:
         """Called when a frame has finished: ``output``, ``error`` and ``gas`` are final."""
         return
 
@@ -126,7 +126,7 @@ class Execution:
     origin: int = field(init=False)
     blob_hashes: tuple[Hash, ...] = field(init=False)
     journal: StateJournal = field(init=False)
-    child: "Frame | None" = field(init=False, default=None)
+    child: Frame | None = field(init=False, default=None)
     failed_calls: int = field(init=False, default=0)
     is_general: bool = field(init=False, default=True)
     """Whether it has not asked for its sender, the block or a balance, so that it depends only on code and storage."""
@@ -180,7 +180,7 @@ class Frame:
     output: bytes = field(init=False, default=b"")
     error: Halt | None = field(init=False, default=None)
     creates: bool = field(init=False, default=False)
-    precompile: Callable[["Frame"], bytes] | None = field(init=False, default=None)
+    precompile: Callable[[Frame], bytes] | None = field(init=False, default=None)
     output_at: int = field(init=False, default=0)
     output_size: int = field(init=False, default=0)
     """Position and maximum size of the output in the caller's memory."""

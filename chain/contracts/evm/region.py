@@ -39,9 +39,9 @@ class BasicBlock:
     addresses: Addresses
     opcodes: list[tuple[Opcode, int]] = field(default_factory=list)
     """With their positions. Empty if the block is outside the region."""
-    taken: "BasicBlock | None" = None
+    taken: BasicBlock | None = None
     """The target of its jump, if that is known and valid."""
-    following: "BasicBlock | None" = None
+    following: BasicBlock | None = None
     """The block after it, if it can fall through."""
     predecessors: int = 0
 

@@ -148,6 +148,6 @@ def _fits_its_types(command: c.Command) -> bool:
         msgspec.convert(msgspec.to_builtins(command), type(command))
         if isinstance(command, c.Fault):
             check_fault(command)
-    except (msgspec.ValidationError, InvalidInput):
+    except msgspec.ValidationError, InvalidInput:
         return False
     return True

@@ -57,7 +57,7 @@ def _ask_other_process(save: dict[str, Any]) -> str | None:
 
 
 @cache
-def _start_process() -> "subprocess.Popen[str]":
+def _start_process() -> subprocess.Popen[str]:
     """Start one process for all runs. ``-R`` gives it a random hash seed, whatever PYTHONHASHSEED says."""
     process = subprocess.Popen(
         [sys.executable, "-R", "-c", _PROGRAM, *sys.path],
@@ -70,7 +70,7 @@ def _start_process() -> "subprocess.Popen[str]":
     return process
 
 
-def _end_process(process: "subprocess.Popen[str]") -> None:
+def _end_process(process: subprocess.Popen[str]) -> None:
     process.kill()  # closing its input is not enough: a fork of this process may hold it open
     process.communicate()
 

@@ -21,7 +21,7 @@ from tests.helpers.real_terminal import ROOT, Terminal
 class Node:
     """A development chain in a process of its own."""
 
-    def __init__(self, process: "subprocess.Popen[str]") -> None:
+    def __init__(self, process: subprocess.Popen[str]) -> None:
         self._lines = process.stdout or []
         self.port = re.findall(r":(\d+)", self.wait_for("Listening on"))[0]
 

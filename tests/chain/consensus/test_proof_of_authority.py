@@ -129,7 +129,7 @@ class Chain:
         self.state = self.rules.apply(self.state, block)
         self.head = block
 
-    def extend(self, texts: str) -> "Chain":
+    def extend(self, texts: str) -> Chain:
         for text in texts.split():
             if text != "|":
                 self.add(self.write(text))

@@ -58,7 +58,7 @@ class Twin(Agent):
             is_timer = isinstance(effect, SetTimer)
             yield SetTimer(f"{number}/{effect.name}", effect.at_us, effect.data) if is_timer else effect
 
-    def copy(self) -> "Twin":
+    def copy(self) -> Twin:
         return Twin([validator.copy() for validator in self.validators])  # type: ignore[misc]  # the same kind
 
 

@@ -34,7 +34,7 @@ class Reverted(Exception):
 class Event(NamedTuple):
     """A decoded event."""
 
-    contract: "Contract"
+    contract: Contract
     name: str
     values: dict[str, Any]
 
@@ -55,8 +55,8 @@ class Stage:
     host: MemoryHost = field(default_factory=MemoryHost)
     time_s: int = 1_000_000
     number: int = 1
-    contracts: dict[Address, "Contract"] = field(default_factory=dict)
-    listeners: ClassVar[list[Callable[["Stage", Message], None]]] = []
+    contracts: dict[Address, Contract] = field(default_factory=dict)
+    listeners: ClassVar[list[Callable[[Stage, Message], None]]] = []
     """Called with every message before it is executed, on any stage, to compare EVM implementations."""
 
     def __post_init__(self) -> None:
@@ -67,7 +67,7 @@ class Stage:
         """Create money for an account."""
         self.host.accounts[person] = Account(0, self.get_balance(person) + amount)
 
-    def get_balance(self, who: "Address | Contract") -> int:
+    def get_balance(self, who: Address | Contract) -> int:
         """Return an account's balance."""
         account = self.host.accounts.get(who.address if isinstance(who, Contract) else who)
         return account.balance if account else 0
@@ -88,7 +88,7 @@ class Stage:
             self.host.accounts[message.sender] = account._replace(nonce=account.nonce + 1)
         return result
 
-    def deploy(self, name: str | Artifact, sender: Address, *values: Any, value: int = 0) -> "Contract":
+    def deploy(self, name: str | Artifact, sender: Address, *values: Any, value: int = 0) -> Contract:
         """Deploy a contract, shipped or not, with its constructor's arguments. Raises Reverted."""
         artifact = load_artifact(name) if isinstance(name, str) else name
         data = artifact.bytecode + artifact.abi.constructor.encode_call([_unwrap(v) for v in values])[4:]
@@ -97,7 +97,7 @@ class Stage:
             raise Reverted(explain(artifact, result))
         return self.attach(artifact, result.created)
 
-    def attach(self, artifact: Artifact, address: Address) -> "Contract":
+    def attach(self, artifact: Artifact, address: Address) -> Contract:
         """Return the contract at an address, which another contract may have created."""
         self.contracts[address] = Contract(self, artifact, address)
         return self.contracts[address]
@@ -111,7 +111,7 @@ class Contract:
     artifact: Artifact
     address: Address
 
-    def send(self, sender: "Address | Contract", name: str, *values: Any, value: int = 0, gas: int = GAS) -> Outcome:
+    def send(self, sender: Address | Contract, name: str, *values: Any, value: int = 0, gas: int = GAS) -> Outcome:
         """Call a function with its effects. Raises Reverted."""
         result = self._execute(_unwrap(sender), name, values, value, gas, write=True)
         return Outcome(self._decode(name, result), self._read_events(result), result.gas_used)

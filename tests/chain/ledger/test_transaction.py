@@ -90,7 +90,7 @@ def test_corrupted_bytes_are_rejected_or_decode_to_another_transaction(people, d
     raw[position] ^= data.draw(st.integers(1, 255))
     try:
         other = decode_transaction(bytes(raw))
-    except (InvalidEncoding, InvalidTransaction):
+    except InvalidEncoding, InvalidTransaction:
         return
     assert other.id != signed.id
     assert not other.is_signature_valid

@@ -165,7 +165,7 @@ class Books:
         assert balance + units >= 0, "an account owes money"
         self.accounts[address] = (nonce + nonces, balance + units)
 
-    def enter(self, block: Block, subsidy: int, halving: int) -> "Books":
+    def enter(self, block: Block, subsidy: int, halving: int) -> Books:
         books = Books(dict(self.accounts), self.created, self.burned, self.seen)
         base_fee = block.header.base_fee_per_gas
         proposer = block.header.proposer

@@ -42,7 +42,7 @@ class Run:
     class_id: str = ""
     id: str = ""
     """The program's label, by which she finds the run again."""
-    save: "Run | None" = None
+    save: Run | None = None
     """The named save that it belongs to."""
     saved_caption: str = ""
     """The caption of that save when the run last saw it."""

@@ -100,7 +100,7 @@ class Subject(BaseSubject, frozen=True):
         pool, token = (find_address(moment.world, name) for name in (self.pool, self.token))
         return Pool(moment.world, moment.start.head, pool, token)
 
-    def _describe(self, moment: Moment, scene: "_Scene", drag: Drag) -> Caption:
+    def _describe(self, moment: Moment, scene: _Scene, drag: Drag) -> Caption:
         money = scene.pool.paid.unit
         goods = scene.pool.bought.unit
         if not moment.shows_outcome:

@@ -36,7 +36,7 @@ class Search(NamedTuple):
     finding: Finding
 
     @classmethod
-    def run(cls, trial: Trial, lock: str, seen: str) -> "Search":
+    def run(cls, trial: Trial, lock: str, seen: str) -> Search:
         """Search for a script that opens a lock. Nothing is found for a lock that isn't Script."""
         with suppress(InvalidInput):
             if trial.owner:
@@ -72,7 +72,7 @@ class Search(NamedTuple):
             return Caption(f"{label} fails with this script, and no other would work either.", (person, "ruled-out"))
         return Caption(f"{label} fails with this script, but another one might work.", (person,))
 
-    def imitate(self, lock: str, model: Spend) -> "Run":
+    def imitate(self, lock: str, model: Spend) -> Run:
         """Return an attempt for a search that has found nothing: a thief copies a script as well as she can."""
         if self.trial.owner:
             return Run(lock, Spend(f"sig({self.trial.owner})", self.trial.at or 0, ALLOWS_LOCK_TIME, self.trial.owner))

@@ -102,7 +102,7 @@ class Subject(BaseSubject, frozen=True):
         drag = build_drag(moment, self.earlier_tip, self.step)
         return Ruler(drag.id, drag.label, "yours", drag.text, position=drag.value, stops=len(drag.stops)), [drag]
 
-    def _build_row(self, moment: Moment, outcome: "_Outcome", signed: SignedTransaction, longest: float) -> Row:
+    def _build_row(self, moment: Moment, outcome: _Outcome, signed: SignedTransaction, longest: float) -> Row:
         keys = dict(zip((bid.id for bid in outcome.auction.bids[::-1]), (self.tip, self.earlier_tip), strict=False))
         tip = get_tip(signed, outcome.auction.base_fee)
         state, status = outcome.judge(signed)

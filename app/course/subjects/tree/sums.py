@@ -60,7 +60,7 @@ class Subject(BaseSubject, frozen=True):
             header=Node("header", "The reserves", "holds" if is_covered else "broken", value=str(self.reserves)),
         )
 
-    def _build_proof(self, moment: Moment, books: "_List") -> TreeFigure:
+    def _build_proof(self, moment: Moment, books: _List) -> TreeFigure:
         viewer = moment.entries.get(VIEWER, books.customers[0])
         ruler, drag = build_ruler(moment, self.drag)
         drag = replace(drag, value=drag.most - drag.value, stops=drag.stops[::-1])  # the entry is the negated input
@@ -80,7 +80,7 @@ class Subject(BaseSubject, frozen=True):
             ruler=replace(ruler, text=text, position=drag.value),
         )
 
-    def _build_alarms(self, moment: Moment, books: "_List") -> TreeFigure:
+    def _build_alarms(self, moment: Moment, books: _List) -> TreeFigure:
         asked = moment.get_input(self.pick)
         picked = list_picked(moment, self.pick)
         picks = [

@@ -43,7 +43,7 @@ class Arrangement(NamedTuple):
         """Return whether a line is there, or how far up it stands."""
         return self.settings[list_editable(self.name).index(line)]
 
-    def edit(self, words: Iterable[str]) -> "Arrangement":
+    def edit(self, words: Iterable[str]) -> Arrangement:
         """Return the arrangement after some edits. Raises InvalidInput."""
         settings = [*self.settings]
         edits: dict[str, tuple[int, int]] = {}

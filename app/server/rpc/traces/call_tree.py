@@ -80,7 +80,7 @@ class CallNode:
     gas_used: int = 0
     output: bytes = b""
     error: Halt | CallRefusal | None = None
-    calls: list["CallNode"] = field(default_factory=list)
+    calls: list[CallNode] = field(default_factory=list)
     logs: list[TracedLog] = field(default_factory=list)
 
     @property

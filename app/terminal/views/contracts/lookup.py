@@ -22,7 +22,7 @@ class LibraryLookup:
     def __init__(self, app: WalletProgram) -> None:
         self._app = app
 
-    def describe_call(self, action: Call | Create) -> "list[CallRow]":
+    def describe_call(self, action: Call | Create) -> list[CallRow]:
         """Return what a contract call does, for the dialogs in which it is signed."""
         from app.run.contracts.calls import describe_call
         from app.run.contracts.contracts import get_library
@@ -30,7 +30,7 @@ class LibraryLookup:
         app = self._app
         return describe_call(action, app.world, app.run_shown.cursor_us, get_library(), get_holders(app, app.world))
 
-    def preview(self, sender: Address, transaction: Transaction) -> "Preview":
+    def preview(self, sender: Address, transaction: Transaction) -> Preview:
         """Return what a transaction would do, and the warnings about it."""
         from app.run.payments.signing_warnings import SigningWarning
         from app.views.wallet.preview import preview_in_wallet

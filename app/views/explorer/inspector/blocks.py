@@ -91,7 +91,7 @@ class RealBlock:
             opcode = self.block.transactions[0].vin[0].script_sig[:1]
             is_small = self.block.header.version > 1 and opcode in SMALL_HEIGHTS
             height = SMALL_HEIGHTS[opcode] if is_small else self.block.height
-        except (ValueError, RuntimeError, IndexError):
+        except ValueError, RuntimeError, IndexError:
             return None
         return height if height is not None and 0 < height < 2**31 else None
 

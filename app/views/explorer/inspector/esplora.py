@@ -218,7 +218,7 @@ class Esplora:
             proof = msgspec.json.decode(self._get(f"{route}/merkle-proof"), type=_Proof)
             siblings = tuple(map(bytes.fromhex, proof.merkle))
             block = parse_block(bytes.fromhex(self._get(f"block/{block_hash.hex()}/header").decode()))
-        except (ValueError, RecursionError, msgspec.DecodeError):
+        except ValueError, RecursionError, msgspec.DecodeError:
             raise ServerProblem(f"{self._host} doesn't respond like an Esplora server.") from None
         false_proof = ServerProblem(f"{self._host} sent an invalid proof that this transaction is in a block.")
         if block is None or block.header.hash != block_hash:

@@ -76,7 +76,7 @@ def unwrap_json(text: str, keys: tuple[str, ...] = RAW_KEYS) -> str:
     """Return the text that JSON has under the first of some keys, however nested. Raises UnreadableData."""
     try:
         value = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise UnreadableData("This looks like JSON, but it is cut off or damaged.") from None
     while not isinstance(value, str):
         match value:

@@ -146,5 +146,5 @@ def _hash_for(trace: ScriptTrace, phase: ScriptPhase, hash_type: int) -> bytes:
 def _is_signed(digest: bytes, key: bytes, signature: bytes) -> bool:
     try:
         return dsa.verify_(digest, key, signature)
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return False

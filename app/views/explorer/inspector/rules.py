@@ -42,7 +42,7 @@ class Rules(NamedTuple):
     height: int | None = None
 
     @classmethod
-    def at(cls, network: Network, height: int, block_hash: bytes) -> "Rules":
+    def at(cls, network: Network, height: int, block_hash: bytes) -> Rules:
         """Return the rules that Bitcoin Core applies to a block."""
         return cls(network, network.parameters.script_flags_at(height, block_hash), height)
 

@@ -45,7 +45,7 @@ class Term:
     """The result of an opcode; without one, something that the spender chooses."""
 
     opcode: str = ""
-    operands: "tuple[Item, ...]" = ()
+    operands: tuple[Item, ...] = ()
 
 
 Item = bytes | Term
@@ -118,7 +118,7 @@ class Path:
     chosen: dict[Term, bytes] = field(default_factory=dict)
     """The inputs that can have only one value."""
 
-    def copy(self) -> "Path":
+    def copy(self) -> Path:
         """Return a path that goes on independently."""
         return replace(
             self,
@@ -141,7 +141,7 @@ class Path:
         self.reach(count)
         return [self.stack.pop() for _ in range(count)][::-1]
 
-    def push(self, item: Item) -> "Path":
+    def push(self, item: Item) -> Path:
         """Put an item on the stack."""
         self.stack.append(item)
         return self
@@ -183,13 +183,13 @@ class Path:
             self.chosen[item] = value
         return bool(item.opcode) or not self.spender.is_secret(value)
 
-    def split(self, item: Item) -> Iterator[tuple["Path", bool]]:
+    def split(self, item: Item) -> Iterator[tuple[Path, bool]]:
         """Yield the path on which an item is true, and the one on which it is false."""
         for truth in (True, False):
             if (path := self.copy()).require(item, truth):
                 yield path, truth
 
-    def split_count(self, most: int) -> Iterator[tuple["Path", int]]:
+    def split_count(self, most: int) -> Iterator[tuple[Path, int]]:
         """Take a number off the stack, and yield a path for each value that it can have."""
         [item] = self.pop(1)
         known = self.find_value(item)

@@ -46,7 +46,7 @@ class _Repetition(NamedTuple):
     paths: list[str]
 
     @classmethod
-    def of(cls, file: ProtocolFile, plan: Plan, failure: ChaosFailure | None, paths: list[str]) -> "_Repetition":
+    def of(cls, file: ProtocolFile, plan: Plan, failure: ChaosFailure | None, paths: list[str]) -> _Repetition:
         steps = failure.given if failure else (*plan.steps, TimedCommand(HEALED_US, c.Heal()))
         events = tuple(EventParameters(Span(step.at_us), step.command) for step in steps)
         scenario = replace(convert_scenario(plan.table), event=events)

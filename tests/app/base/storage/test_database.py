@@ -252,7 +252,7 @@ def test_arbitrary_tables_round_trip_or_are_rejected_with_a_message(header: obje
     data = json.dumps({**tables, "chainroom": header}).encode()
     try:
         read = parse_tables(data, THINGS, "file")
-    except (DamagedFile, NewerFile):
+    except DamagedFile, NewerFile:
         return
     assert parse_tables(write_tables(read, THINGS), THINGS, "file") == read
     open_tables(read).tables()

@@ -141,7 +141,7 @@ def test_a_failure_of_this_computer_ends_the_grading(owner, name, error, advice,
 
 def test_no_room_to_unpack_is_not_blamed_on_the_hand_in(monkeypatch: pytest.MonkeyPatch) -> None:
     class Full:
-        def __enter__(self) -> "Full":
+        def __enter__(self) -> Full:
             return self
 
         def __exit__(self, *_error: object) -> None:

@@ -27,7 +27,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 SIZES = [(80, 24), (120, 36), (200, 50)]
 
 
-async def press(app: ChainroomApp, pilot: "Pilot[None]", *keys: str) -> None:
+async def press(app: ChainroomApp, pilot: Pilot[None], *keys: str) -> None:
     """Press keys, and draw a frame after each."""
     for key in keys:
         await pilot.press(key)

@@ -49,7 +49,7 @@ def opened(story_app: Opened) -> Opened:
     return story_app
 
 
-async def press(app: ChainroomApp, pilot: "Pilot[None]", *keys: str) -> None:
+async def press(app: ChainroomApp, pilot: Pilot[None], *keys: str) -> None:
     for key in keys:
         await pilot.press(key)
         app.show()
@@ -57,7 +57,7 @@ async def press(app: ChainroomApp, pilot: "Pilot[None]", *keys: str) -> None:
     await pilot.pause()
 
 
-async def open_entity(app: ChainroomApp, pilot: "Pilot[None]", kind: Any, key: bytes) -> None:
+async def open_entity(app: ChainroomApp, pilot: Pilot[None], kind: Any, key: bytes) -> None:
     app.open_entity(Entity(kind, key))
     await pilot.pause()
     app.show()
