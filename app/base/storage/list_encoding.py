@@ -1,10 +1,10 @@
 """The encoding of lists and tables that spreadsheets have saved. All other texts are Unicode: see ``texts``.
 
-A few names are little text for statistics, so a guess can be wrong. Users are shown what it gives, and can choose.
+A few names are little text for statistics, so a guess can be wrong. A reader therefore passes the words that it uses to
+``ListText.list_uncertain``, and asks the user if any are returned.
 """
 
 import codecs
-import json
 import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple
@@ -13,11 +13,24 @@ from app.base.storage.errors import StorageError
 from app.base.text import clean
 from chain.errors import InvalidInput
 
-LEGACY: Final = (
-    *(f"windows-{page}" for page in (1252, 1250, 1251, 1253, 1254, 1255, 1256, 1257)),
-    *("cp874", "gb18030", "big5hkscs", "cp932", "cp949", "mac-roman", "cp850"),
-)
-"""Encodings of older school software. The desk offers the same ones (site/desk.js)."""
+LEGACY: Final = {
+    "windows-1252": "Western European",
+    "windows-1250": "Central European",
+    "windows-1251": "Cyrillic",
+    "windows-1253": "Greek",
+    "windows-1254": "Turkish",
+    "windows-1255": "Hebrew",
+    "windows-1256": "Arabic",
+    "windows-1257": "Baltic",
+    "cp874": "Thai",
+    "gb18030": "Simplified Chinese",
+    "big5hkscs": "Traditional Chinese",
+    "cp932": "Japanese",
+    "cp949": "Korean",
+    "mac-roman": "Western, Mac",
+    "cp850": "Western, DOS",
+}
+"""The encodings of older school software, from which users choose, with what each is for."""
 GUESSED: Final = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", *LEGACY)
 """Given more, chardet takes “rent +MAY” for UTF-7."""
 SAVE_AS_UTF_8: Final = "save it as UTF-8 (in a spreadsheet, “CSV UTF-8”), and use that file"
@@ -25,6 +38,15 @@ SAVE_AS_UTF_8: Final = "save it as UTF-8 (in a spreadsheet, “CSV UTF-8”), an
 MAX_EXAMPLES: Final = 3
 _NAMES: Final = {"ascii": "utf-8", **{name.replace("windows-", "cp"): name for name in LEGACY}}
 """What we call chardet's answers."""
+
+
+class EncodingChoice(NamedTuple):
+    """An answer to the question of how a file is encoded."""
+
+    encoding: str
+    title: str
+    examples: str
+    """Some of the uncertain words as this encoding reads them, in quotation marks."""
 
 
 class ListText(NamedTuple):
@@ -42,13 +64,33 @@ class ListText(NamedTuple):
         """Whether another encoding would give other letters."""
         return not is_unicode(self.encoding) and not self.text.isascii()
 
+    def list_uncertain(self, words: Iterable[str]) -> list[str]:
+        """Return those of the words in use whose letters depend on a guess, each once."""
+        if not self.is_guess or is_unicode(self.encoding):
+            return []
+        return [word for word in dict.fromkeys(words) if not word.isascii()]
+
+    def list_choices(self, words: Iterable[str]) -> list[EncodingChoice]:
+        """Return the encodings in which the file can be read, with what each makes of some uncertain words."""
+        written = [word.encode(self.encoding, "replace") for word in _choose_examples(words)]
+        return [
+            EncodingChoice(encoding, title, _quote(word.decode(encoding, "replace") for word in written))
+            for encoding, title in LEGACY.items()
+            if _can_decode(self.data, encoding)
+        ]
+
+    def describe_guess(self, file_name: str, words: Iterable[str]) -> str:
+        """Return the sentences that introduce the question about some uncertain words."""
+        examples = _quote(_choose_examples(words))
+        return f"{file_name} is not in UTF-8, so its letters are uncertain. Read as {self.encoding}, it has {examples}."
+
     def describe(self, file_name: str, names: Iterable[str] = ()) -> str:
         """Return the note for a legacy encoding. It shows some of the names, or else other cells."""
         rows = (re.split(r"[;,\t|]", line) for line in self.text.splitlines())
         cells = (cell for row in rows if len(row) > 1 for cell in row)  # a file of another kind may hold a secret
         examples = _choose_examples(names) or _choose_examples(cells)
         subject = f"{file_name} is not in UTF-8; it" if self.is_guess else file_name
-        result = f", which gives {', '.join(examples)}" if examples else ""
+        result = f", which gives {_quote(examples)}" if examples else ""
         return f"{subject} was read as {self.encoding}{result}. If that is wrong, {self.remedy}"
 
     def encode(self, text: str) -> bytes:
@@ -82,15 +124,11 @@ def is_unicode(encoding: str) -> bool:
 
 
 def guess_encoding(data: bytes) -> str:
-    """Return chardet's answer.
-
-    It has none for what looks binary, which includes a few letters of UTF-16 without a mark, and a list that ends in
-    several NULs. These are read like all other texts.
-    """
+    """Return chardet's answer; empty for what looks binary."""
     import chardet  # slow import, and a download in a browser tab
 
     guess = chardet.detect(data, max_bytes=len(data) + 1, include_encodings=GUESSED, compat_names=False)
-    encoding = guess["encoding"] or json.detect_encoding(data)
+    encoding = guess["encoding"] or ""
     return _NAMES.get(encoding, encoding)
 
 
@@ -108,10 +146,22 @@ def decode_list(data: bytes, name: str, encoding: str = "", remedy: str = SAVE_A
     used = encoding or guess_encoding(data)
     try:
         return ListText(data, data.decode(used), used, is_guess=not encoding, remedy=remedy)
-    except UnicodeError:
+    except UnicodeError, LookupError:
         if encoding:
             raise StorageError(f"{name} is not in {encoding}. Choose another encoding, or leave it unset") from None
         raise StorageError(f"{name} is not text in a detectable encoding. If it is a list, {remedy}") from None
+
+
+def _can_decode(data: bytes, encoding: str) -> bool:
+    try:
+        data.decode(encoding)
+    except UnicodeError:
+        return False
+    return True
+
+
+def _quote(words: Iterable[str]) -> str:
+    return ", ".join("“{}”".format(clean(word.strip(' "'), 40)) for word in words)
 
 
 def _choose_examples(cells: Iterable[str]) -> list[str]:
@@ -121,6 +171,6 @@ def _choose_examples(cells: Iterable[str]) -> list[str]:
     examples: list[str] = []
     while unseen and len(examples) < MAX_EXAMPLES:
         cell = max(letters, key=lambda cell: len(letters[cell] & unseen))
-        examples.append("“{}”".format(clean(cell.strip(' "'), 40)))
+        examples.append(cell)
         unseen -= letters[cell]
     return examples

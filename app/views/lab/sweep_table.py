@@ -29,7 +29,7 @@ def read_source(path: Path, encoding: str) -> ListText:
     with explain_errors(path, "cannot be read: %s"):
         content = path.read_bytes() if path.exists() else b""
     guess = guess_encoding(content)
-    if not is_unicode(guess):
+    if not (guess and is_unicode(guess)):
         return decode_list(content, str(path), encoding, RESTORE)
     text = content.decode(guess, "replace")  # half a row may end in half a letter
     return ListText(content, text, guess, is_guess=True, remedy=RESTORE)

@@ -22,7 +22,7 @@ def test_reads_a_short_list_in_unicode(text: str, encoding: str) -> None:
 
 
 @pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
-@pytest.mark.parametrize("text", ["Łukasz Nowak\nAna Ruiz\n", "Иван Петров\r\n", "王伟\n李娜", "Zoë"])
+@pytest.mark.parametrize("text", ["Łukasz Nowak\nAna Ruiz\n", "Иван Петров\r\n", "王伟\n李娜"])
 def test_reads_utf_16_without_a_mark_whatever_it_begins_with(text: str, encoding: str) -> None:
     source = decode_list(text.encode(encoding), "list.csv")
     assert source.text == text
@@ -35,9 +35,26 @@ def test_sees_a_late_accent(encoding: str) -> None:
     assert decode_list(text.encode(encoding), "list.csv").is_legacy == (encoding == "cp1252")
 
 
-def test_refuses_binary_data() -> None:
+@pytest.mark.parametrize("data", [b"\x1f\x8b" + bytes(range(256)), b"Omar,5\n\0\0\0\0"])
+def test_refuses_what_looks_binary(data: bytes) -> None:
     with pytest.raises(StorageError, match=r"list\.csv is not text.*save it as UTF-8"):
-        decode_list(b"\x1f\x8b" + bytes(range(256)), "list.csv")
+        decode_list(data, "list.csv")
+
+
+@pytest.mark.parametrize(
+    ("saved_as", "chosen", "uncertain"), [("cp1252", "", ["Zoë"]), ("cp1252", "cp1252", []), ("utf-16", "", [])]
+)
+def test_only_a_legacy_guess_leaves_words_uncertain(saved_as: str, chosen: str, uncertain: list[str]) -> None:
+    source = decode_list("Name;Größe\nZoë;1\nAna;2".encode(saved_as), "list.csv", chosen)
+    assert source.list_uncertain(["Zoë", "Ana", "Zoë"]) == uncertain
+    assert source.list_uncertain(["Ana"]) == []
+
+
+def test_each_choice_shows_what_it_gives_and_can_read_the_file() -> None:
+    source = ListText(b"cr\xeapes \x9e", "crępes ž", "windows-1250", is_guess=True, remedy="")
+    examples = {choice.encoding: choice.examples for choice in source.list_choices(["crępes"])}
+    assert (examples["windows-1250"], examples["windows-1252"]) == ("“crępes”", "“crêpes”")
+    assert "windows-1254" not in examples
 
 
 def test_keeps_the_bytes_of_a_letter_that_has_two_spellings() -> None:
@@ -56,4 +73,4 @@ def test_the_note_prefers_names_and_shows_no_lone_line() -> None:
 def test_the_desk_offers_every_encoding_that_may_be_guessed() -> None:
     script = (STATIC / "site/desk.js").read_text(encoding="utf-8")
     table = script.partition("const ENCODINGS = {")[2].partition("}")[0]
-    assert tuple(re.findall(r'([\w-]+)"?:', table)) == LEGACY
+    assert tuple(re.findall(r'([\w-]+)"?:', table)) == tuple(LEGACY)
