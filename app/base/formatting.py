@@ -212,6 +212,7 @@ def format_value(value: str | float) -> str:
 
 _THOUSANDS: Final = re.compile(r"[1-9]\d{0,2}(,\d{3})+")
 _GROUPED: Final = re.compile(r"[1-9]\d{0,2}(?:(?:,\d{3})+\.|(?:\.\d{3})+,)\d+")
+_SPACED: Final = re.compile(r"[1-9]\d{0,2}( \d{3})+([.,]\d*)?")
 
 
 def read_price(text: str, ledger: LedgerParameters) -> int:
@@ -265,6 +266,8 @@ def normalize_amount(text: str) -> str:
         if printed["unit"] and printed["unit"].upper() != COIN_SYMBOL:
             raise OtherUnit(text, printed["unit"])
         text = format(Decimal(printed["tiny"]), "f") if printed["tiny"] else printed["number"].strip()
+        if " " in text and not _SPACED.fullmatch(text):
+            raise InvalidInput("amount", text, "a number with spaces only between thousands, like 2.5 or 1 250")
     if _GROUPED.fullmatch(text):
         text = text.replace("," if text.index(",") < text.index(".") else ".", "")
     if _THOUSANDS.fullmatch(text):

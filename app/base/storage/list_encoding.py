@@ -76,7 +76,7 @@ class ListText(NamedTuple):
         return [
             EncodingChoice(encoding, title, _quote(word.decode(encoding, "replace") for word in written))
             for encoding, title in LEGACY.items()
-            if _can_decode(self.data, encoding)
+            if "\ufffd" not in self.data.decode(encoding, "replace") or encoding == self.encoding
         ]
 
     def describe_guess(self, file_name: str, words: Iterable[str]) -> str:
@@ -150,14 +150,6 @@ def decode_list(data: bytes, name: str, encoding: str = "", remedy: str = SAVE_A
         if encoding:
             raise StorageError(f"{name} is not in {encoding}. Choose another encoding, or leave it unset") from None
         raise StorageError(f"{name} is not text in a detectable encoding. If it is a list, {remedy}") from None
-
-
-def _can_decode(data: bytes, encoding: str) -> bool:
-    try:
-        data.decode(encoding)
-    except UnicodeError:
-        return False
-    return True
 
 
 def _quote(words: Iterable[str]) -> str:

@@ -2,7 +2,7 @@
 
 import sys
 from collections import Counter, defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache, partial
 from pathlib import Path
 
@@ -12,16 +12,13 @@ from msgspec.structs import replace
 from app.base.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import FILE_MODE
-from app.base.storage.errors import StorageError
-from app.base.storage.list_encoding import decode_list
-from app.base.storage.list_table import check_is_plain
-from app.base.storage.texts import read_data, to_plain_lines
-from app.cli.base import USE_ENCODING, encoding_option, json_option, note, print_result, print_text
+from app.cli.base import encoding_option, json_option, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
-from app.cli.wallet import LIMIT_BYTES, account_option, find_account, get_fields, open_wallets, suggest_command, wallet
+from app.cli.wallet import account_option, find_account, get_fields, open_wallets, suggest_command, wallet
+from app.cli.wallet.payment_list import read_payment_list
 from app.cli.wallet.preview import print_list, print_preview
-from app.cli.wallet.saved_run import SavedRun, find_holder, find_payee, go_on_options, run_options
+from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_node_head
 from app.run.csv_export import write_csv
@@ -38,7 +35,7 @@ from app.run.payments.transaction_words import (
     name_state,
 )
 from app.views.wallet.balances import AccountView
-from app.views.wallet.batch_payments import FindAddress, ParsedPayments, check_fits_block, parse_payments
+from app.views.wallet.batch_payments import FindAddress, check_fits_block
 from app.views.wallet.payment_history import GetLabel, build_csv, describe_other, filter_payments, unfold
 from app.views.wallet.payments import Payments, build_action
 from app.views.wallet.preview import build_naming_holders
@@ -199,6 +196,14 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
     type=click.Path(path_type=Path),
     help="File of payments to send at once, one per line: recipient, amount, memo.",
 )
+@click.option(
+    "--column",
+    "columns",
+    multiple=True,
+    metavar="NAME",
+    help="Heading or number of the list's column with the amounts, or with the recipients if that is unclear. "
+    "Repeat it for both.",
+)
 @encoding_option
 @account_option(help="Account that pays, by number or label.")
 @click.option("--faucet", is_flag=True, help="Pay from the faucet instead. Needs no password.")
@@ -211,6 +216,7 @@ def send_coins(
     to: str | None,
     amount: str | None,
     many: Path | None,
+    columns: Sequence[str],
     encoding: str,
     account: str | None,
     faucet: bool,
@@ -243,11 +249,13 @@ def send_coins(
         if to is not None:
             raise click.UsageError("Use either TO and AMOUNT, or --many FILE")
         check_memo(memo)
-        reading = _read_many(many, encoding, open_run)
-        transfers = [replace(payment, memo=payment.memo or memo) for payment in reading.payments]
+        listed = read_payment_list(many, encoding, columns, open_run)
+        transfers = [replace(payment, memo=payment.memo or memo) for payment in listed]
         check_fits_block(transfers, run.read_ledger())
         print_list(transfers, build_naming_holders(open_run()))
         action = build_action(transfers)
+    elif columns:
+        raise click.UsageError("--column needs --many FILE")
     else:
         action = _build_transfer(to, amount, memo, run.read_ledger(), partial(find_payee, wallets, open_run))
     lock_save()
@@ -325,31 +333,3 @@ def _build_transfer(
         raise click.UsageError("Enter an AMOUNT too")
     check_memo(memo)
     return Transfer(recipient, units, memo)
-
-
-def _read_many(many: Path, encoding: str, open_run: Callable[[], Payments]) -> ParsedPayments:
-    data, name = read_data(many, LIMIT_BYTES)
-    try:
-        source = decode_list(data, name, encoding, USE_ENCODING)
-    except StorageError:
-        check_is_plain(data, name)
-        raise
-    payments = open_run()  # not at the first name, or a failure to open it would pass for a fault of that line
-    find_address = partial(find_payee, payments.wallets, open_run)
-    find_plain = partial(find_holder, payments.wallets, open_run)
-    ledger = payments.world.setup.ledger
-    reading = parse_payments(to_plain_lines(source.text), find_address, ledger, find_plain)
-    if reading.problems:
-        check_is_plain(data, name)
-    if source.is_legacy:
-        note(f"{source.describe(name)}.")
-    for text in (*reading.notes, *reading.problems[1:]):
-        note(text)
-    if reading.is_ambiguous:
-        raise click.ClickException(f"{many}: {reading.problems[0]}")
-    if reading.problems or not reading.payments:
-        problem = reading.problems[0] if reading.problems else "it has no payments"
-        raise click.ClickException(
-            f"{many}: {problem}{'' if problem[-1] in '.?' else '.'} Write lines such as: Omar, 2.5, lunch"
-        )
-    return reading

@@ -38,6 +38,7 @@ from app.terminal.wallet_dialogs.recipients import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
 from app.terminal.widgets.workers import start_worker
 from app.views.wallet.batch_payments import check_fits_block, parse_payments
+from app.views.wallet.column_question import ColumnQuestion
 from app.views.wallet.multisig_proposals import (
     MultisigProposal,
     build_proposal,
@@ -189,9 +190,12 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
     if hindrance := app.payments.find_hindrance(account):
         raise ChainroomError(hindrance)
 
-    def read(text: str) -> PaymentRequest:
+    async def read(text: str) -> PaymentRequest:
         recipients = form.recipients
-        reading = parse_payments(text, lambda name: recipients.read(name, "f3")[0], app.ledger, recipients.read_holder)
+        parse = partial(parse_payments, text, lambda name: recipients.read(name, "f3")[0], app.ledger)
+        answers: list[int] = []
+        while (reading := parse(recipients.read_holder, answers)).question:
+            answers.append(await _ask_column(app, reading.question))
         if reading.problems or not reading.payments:
             if reading.bad_line:
                 dialog.area.move_cursor((reading.bad_line - 1, 0))
@@ -229,6 +233,15 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         if is_sent or any((other.authority, other.action) == (account.policy, request.action) for other in kept):
             form.several = ""
             return
+
+
+async def _ask_column(app: WalletProgram, question: ColumnQuestion) -> int:
+    """Return the position of the column that the user chooses. Raises ChainroomError if they go back."""
+    choices = [Choice(str(column.position), column.name, column.first_values) for column in question.choices]
+    chosen = await app.push_screen_wait(ChoiceDialog(question.title, choices, lead=f"In this list, {question}"))
+    if chosen is None:
+        raise ChainroomError("No column was chosen. Change the list, or choose Review again.")
+    return int(chosen)
 
 
 async def pay_later(app: WalletProgram, form: SendForm) -> None:

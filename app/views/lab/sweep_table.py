@@ -11,6 +11,7 @@ from typing import Final
 from app.base.storage.atomic import SHARED_MODE, explain_errors, write_whole
 from app.base.storage.file_names import choose_free
 from app.base.storage.list_encoding import ListText, decode_list, guess_encoding, is_unicode
+from app.base.storage.list_rows import split_rows
 from app.base.storage.texts import fold_heading
 from app.views.lab.sweep_verdict import is_measured
 from chain.errors import ChainroomError, InvalidInput
@@ -63,8 +64,8 @@ def _split(text: str, columns: list[str], needed: set[str]) -> list[list[str]]:
     """Return the cells of each line that has any; nothing if the text is not a table with the needed columns."""
     for separator in SEPARATORS:
         with suppress(csv.Error):
-            reader = csv.reader(StringIO(text, newline=""), delimiter=separator, skipinitialspace=True)
-            lines = [cells for cells in reader if any(cells)]
+            rows = split_rows(StringIO(text, newline="").readlines(), separator)
+            lines = [row.cells for row in rows if any(row.cells)]
             if lines and needed <= {*(head := _name_columns(lines, columns))}:
                 return [head, *lines[1:]]
     return []

@@ -4,7 +4,7 @@ import re
 import unicodedata
 from typing import Final
 
-from app.views.wallet.payment_columns import AMOUNT, FILLER, SUM
+from app.views.wallet.payment_titles import BESIDE_AMOUNT
 
 _CODES: Final = (
     r"usd[ct]?|eur|gbp|chf|jpy|cny|rmb|inr|cad|aud|nzd|sek|nok|dkk|pln|czk|huf|ron|rub|uah|brl|mxn|ars|clp|cop|zar|"
@@ -19,13 +19,6 @@ _KNOWN_UNIT: Final = re.compile(rf"\b({_CODES}|{_NAMES})\b(?! price)|[美欧日]
 _SET_OFF: Final = re.compile(r"(?:[(\[] ?|\b(?:in|en|em) )([a-z]{1,5})\.? ?(?:[)\]]|$)", re.IGNORECASE)
 """A short word where a unit would stand. Anyone can make a token, so no list has all symbols."""
 _CAPITALS: Final = re.compile(r"\b[A-Z]{3,5}\b")
-_REMARK: Final = re.compile(
-    rf"{AMOUNT}|{SUM}|{FILLER}|coin|price|net|netto?|neto|gross|brut|bruto|due|owed|sent|each|all|new|old|final|max|min|"
-    r"est|fees?|tax|vat|gst|mwst|ust|ttc|ht|tva|iva|btw|ytd|week|month|year|daily|"
-    r"jan|feb|mar|march|apr|april|may|june?|july?|aug|sept?|oct|nov|dec",
-    re.IGNORECASE,
-)
-"""Words that look like symbols, but are not another unit."""
 
 
 def find_other_unit(title: str) -> str:
@@ -35,4 +28,4 @@ def find_other_unit(title: str) -> str:
         return known[0]
     signs = [sign for sign in words if unicodedata.category(sign) == "Sc"]
     symbols = _SET_OFF.findall(words) + ([] if words.isupper() else _CAPITALS.findall(words))
-    return next((unit for unit in (*signs, *symbols) if not _REMARK.fullmatch(unit)), "")
+    return next((unit for unit in (*signs, *symbols) if not re.fullmatch(BESIDE_AMOUNT, unit.lower())), "")

@@ -1,42 +1,33 @@
 """Parse several payments, typed or copied from a spreadsheet, one per line: ``recipient, amount, memo``.
 
 The recipient is an address or a known name. The memo is optional and can contain commas. Empty rows and rows that begin
-with ``#`` or ``sep=`` are left out. Under a heading, the columns can be in any order, and there can be others. A row is
-a heading only if it has a word for “amount”: any other one may be a payment with mistakes.
+with ``#`` or ``sep=`` are left out. Under a heading, the columns can be in any order, and there can be others.
 
-A list that has two readings is refused. Its advice must also work in a spreadsheet, where nobody can add a quotation
-mark or a space to the file. What the other lists pay is frozen, since scripts rely on it: see
+A list that has two readings is asked about or refused. The advice must also work in a spreadsheet, where nobody can add
+a quotation mark or a space to the file. A list may come to be refused, but never to be paid differently: see
 ``tests/app/views/wallet/payment_lists.py``.
 """
 
 import csv
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from functools import cache, partial
 from itertools import islice
 from typing import Final, NamedTuple
 
 from app.base.formatting import plural, read_amount
 from app.base.storage.errors import StorageError
-from app.base.storage.list_table import MAX_COLUMNS, WrittenRow
+from app.base.storage.list_rows import WrittenRow
+from app.base.storage.list_table import MAX_COLUMNS
 from app.base.text import clean
 from app.run.advice import explain_mistake
+from app.views.wallet import payment_rows
+from app.views.wallet import payment_titles as words
 from app.views.wallet.amount_units import find_other_unit
-from app.views.wallet.payment_columns import (
-    NUMBER,
-    PaymentColumns,
-    Resolve,
-    UnclearHeading,
-    find_addresses,
-    find_amounts,
-    find_columns,
-    find_currencies,
-    has_total_label,
-    is_heading,
-    mentions_total,
-)
-from app.views.wallet.payment_rows import describe_excess, join_lines, list_doubtful_lines, list_readings, read_rows
-from chain.errors import ChainroomError, InvalidInput
+from app.views.wallet.column_question import Answer, Column, ColumnQuestion, UnclearHeading
+from app.views.wallet.payment_columns import NUMBER, Heading, PaymentColumns, Resolve
+from app.views.wallet.payment_rows import AMOUNT_START, choose_reading, is_marked, is_payment
+from chain.errors import ChainroomError
 from chain.ledger.actions import MAX_TRANSFERS, Batch, Transfer
 from chain.ledger.fees import compute_intrinsic_gas
 from chain.ledger.multisig import Policy
@@ -46,17 +37,17 @@ from chain.wording import end_sentence
 
 FindAddress = Callable[[str], Address]
 """Name or address → address. Its StorageError is passed on; any other ChainroomError must be a fault of the name."""
-_AMOUNT_START: Final = re.compile(r"\D{0,4}\d")
 _AMOUNT_END: Final = re.compile(r"(\d{3}\.\d+|\d+)(?=$|[\s€$£]|(cr|coins?|euros?|eur|usd)\b)", re.IGNORECASE)
 """What may be the rest of an amount after its comma."""
 _CODE: Final = re.compile(r"\d{4}")
 """How a year or the number of an invoice begins. Decimals are seldom that long."""
+_MONEY: Final = re.compile(r"\W{0,2}\d[\d ]*([.,]\d{3})*[.,]\d+ ?(\W|cr)?|[€$£] ?\d+|\d+ ?([€$£]|cr)", re.IGNORECASE)
+"""A cell that is more likely an amount than a memo, unlike the number of an invoice."""
 _COIN_NAMES: Final = ("", COIN_SYMBOL.casefold(), "coin", "coins", "native")
+_HEADING: Final = "Recipient, Amount, Memo"
 _TOTALS_ADVICE: Final = "This looks like a row of totals, not a payment. Remove it from the list."
 MAX_COMMENTS: Final = 1000
 """Each is looked up as a name, and gets a note."""
-_SEARCHED_CELLS: Final = 40
-"""How many cells of a row are looked up as names before its columns are known."""
 
 
 class ParsedPayments(NamedTuple):
@@ -70,12 +61,11 @@ class ParsedPayments(NamedTuple):
     bad_line: int = 0
     """Number of the line with the first problem, from 1; 0 if that concerns the whole text."""
     is_ambiguous: bool = False
-    """Whether all lines are valid, and the only problems are that they may have been meant otherwise."""
-
-    @property
-    def is_understood(self) -> bool:
-        """Whether it has at least one valid reading."""
-        return self.is_ambiguous or not self.problems
+    """Whether the only problems are that valid lines may have been meant otherwise."""
+    question: ColumnQuestion | None = None
+    """The problem, if the user can solve it by choosing a column."""
+    words: tuple[str, ...] = ()
+    """The recipients and memos as they are written, also in lines with a problem."""
 
     @property
     def amount(self) -> int:
@@ -84,19 +74,11 @@ class ParsedPayments(NamedTuple):
 
 
 class _UnclearList(ChainroomError):
-    """A problem in one line that leaves the whole list in doubt."""
+    """A problem that leaves the whole list in doubt. It is in one line, unless that is 0."""
 
     def __init__(self, line: int, reason: str) -> None:
-        super().__init__(f"line {line}: {reason}")
+        super().__init__(f"line {line}: {reason}" if line else reason)
         self.line = line
-
-
-class _Doubt(NamedTuple):
-    """A line that has a second reading."""
-
-    line: int
-    reason: str
-    """With the advice for each reading."""
 
 
 class _Layout(NamedTuple):
@@ -107,13 +89,10 @@ class _Layout(NamedTuple):
     columns: PaymentColumns = PaymentColumns()
     width: int = 0
     """The number of the heading's cells, with the empty ones."""
-    doubts: tuple[_Doubt, ...] = ()
-    """About other columns, or another unit, that may have been meant."""
-
-    @property
-    def is_usual(self) -> bool:
-        """Whether rows are a recipient, an amount and at most one more column."""
-        return self.columns[:2] == (0, 1) and len(self.heading) <= 3
+    currencies: Sequence[int] = ()
+    """The columns that may name something other than coins."""
+    other_payees: Sequence[int] = ()
+    is_english: bool = True
 
     @property
     def is_memo_last(self) -> bool:
@@ -122,48 +101,11 @@ class _Layout(NamedTuple):
 
     def pick(self, row: WrittenRow) -> list[str]:
         """Return the recipient, amount and memo of a row."""
-        cells = row.cells + [""] * max(len(self.heading), 3)
-        if self.is_memo_last and any(cells[3:]) and len(row.cells) != self.width:
-            parts = row.cells if '"' in row.written else row.written.split(row.delimiter)  # that keeps the spaces
-            cells[2] = row.delimiter.join(parts[2:]).strip().rstrip(row.delimiter).rstrip()
-        return ["" if column is None else cells[column] for column in self.columns]
-
-    def find_cut_amount(self, row: WrittenRow) -> str:
-        """Return the amount and the digits after it, if they could be one number such as 2,50; otherwise nothing."""
-        amount, rest = [*row.cells[self.columns.amount :], "", ""][:2]
-        is_whole = re.fullmatch(r"[+−]?\d[\d\s'’]*(\.\d{3})?", amount)
-        end = _AMOUNT_END.match(rest)
-        if row.delimiter == "," and is_whole and end and f"{amount},{rest}" in row.written:
-            return f"{amount},{end[0]}"
-        return ""
-
-    def check_cells(self, row: WrittenRow) -> None:
-        """Raise ChainroomError if a stray delimiter has probably shifted the cells of a row, or cut its amount."""
-        fits = len(row.cells) <= self.width
-        if not (fits or self.is_usual or self.is_memo_last) and any(row.cells[len(self.heading) :]):
-            raise ChainroomError(
-                f"it has more cells than the heading; put quotes around any cell with a “{row.delimiter}”"
-            )
-        number = self.find_cut_amount(row)
-        if not number:
-            return
-        is_spaced = f", {number}" in row.written  # whoever typed this puts a space after a delimiter
-        is_thousand = re.search(r",000\b", number)
-        is_bare = re.fullmatch(r"[\d.]+ ?(cr|coins?)?", row.cells[self.columns.amount + 1], re.IGNORECASE)
-        if is_spaced or is_thousand or (is_bare and not fits):
-            raise ChainroomError(self.describe_cut_amount(row))
-
-    def describe_cut_amount(self, row: WrittenRow) -> str:
-        """Say how to write either reading. A spreadsheet drops the zeros of 2.00, but keeps a unit."""
-        written = clean(join_lines(row.written).strip(), 120)
-        return (
-            f"in “{written}”, {clean(self.find_cut_amount(row), 40)} could be one number. If it is, write it like 1000 "
-            f"or 2.5; if not, write the amount as “{clean(self.pick(row)[1], 40)} {COIN_SYMBOL}”."
-        )
-
-    def is_filled_by(self, rows: list[WrittenRow]) -> bool:
-        """Whether several rows all have a cell for each title and no more, as in a spreadsheet's export."""
-        return len(rows) > 1 and all(len(self.heading) <= len(row.cells) <= self.width for row in rows)
+        recipient, amount, memo = ("" if column is None else row.get(column) for column in self.columns)
+        if self.is_memo_last and any(row.cells[3:]) and len(row.cells) != self.width:
+            parts = row.cells if '"' in row.written else row.originals
+            memo = row.delimiter.join(parts[2:]).strip().rstrip(row.delimiter).rstrip()
+        return [recipient, amount, memo]
 
     def describe(self, rows: list[WrittenRow]) -> str:
         """Say which columns are used, and how to send another one."""
@@ -181,37 +123,25 @@ class _Layout(NamedTuple):
 
 
 def parse_payments(
-    text: str, find_address: FindAddress, ledger: LedgerParameters, find_holder: FindAddress | None = None
+    text: str,
+    find_address: FindAddress,
+    ledger: LedgerParameters,
+    find_holder: FindAddress | None = None,
+    answers: Sequence[Answer] = (),
 ) -> ParsedPayments:
-    """Parse a text into payments and errors by line. ``find_holder`` is ``find_address`` without contracts' names.
+    """Parse a text into payments and errors by line. ``answers`` are the columns that the user has chosen.
 
-    Anybody can choose those names, so they must never spoil a list: if it can't be paid with them counting as
-    recipients wherever they stand, its layout is recognised without them.
+    ``find_holder`` is ``find_address`` without contracts' names, which anybody can choose. It decides the layout.
     """
-    if excess := describe_excess(text):
+    if excess := payment_rows.describe_excess(text):
         return ParsedPayments((), (excess,))
-    parse = partial(_try_parse, text, find_address, ledger, find_holder or find_address)
-    reading = parse(find_address)
-    if reading.is_understood or find_holder is None:
-        return reading
-    plain = parse(find_holder)
-    return max(reading, plain, key=_rate_result)
-
-
-def _rate_result(reading: ParsedPayments) -> tuple[bool, int, bool]:
-    """Rate how far a list was understood. One with notes got past its heading."""
-    return reading.is_understood, len(reading.payments), bool(reading.notes)
-
-
-def _try_parse(
-    text: str, find_address: FindAddress, ledger: LedgerParameters, find_holder: FindAddress, find_clue: FindAddress
-) -> ParsedPayments:
     try:
-        return _parse(text, find_address, ledger, find_holder, find_clue)
+        return _Reader(find_address, find_holder or find_address, ledger).read(text, answers)
     except csv.Error:
         return ParsedPayments((), (f"a cell has more than {csv.field_size_limit():,} characters",))
     except _UnclearList as error:
-        return ParsedPayments((), (str(error),), bad_line=error.line)
+        question = error.__cause__ if isinstance(error.__cause__, ColumnQuestion) else None
+        return ParsedPayments((), (str(error),), bad_line=error.line, question=question)
 
 
 def check_fits_block(payments: Sequence[Transfer], ledger: LedgerParameters, authority: bytes | Policy = b"") -> None:
@@ -227,285 +157,250 @@ def check_fits_block(payments: Sequence[Transfer], ledger: LedgerParameters, aut
         )
 
 
-def _parse(
-    text: str, find_address: FindAddress, ledger: LedgerParameters, find_holder: FindAddress, find_clue: FindAddress
-) -> ParsedPayments:
-    """Parse a text whose layout is recognised by the names that ``find_clue`` knows."""
-    resolve = cache(partial(_resolve, find_address=find_clue))
-    quoted = read_rows(text, lambda cells: _has_payment(cells, resolve) or is_heading(cells[:MAX_COLUMNS]))
-    rows, doubts = _split_at_stray_quotes(quoted, resolve)
-    for row in rows:
-        if len(row.cells) > MAX_COLUMNS:
-            raise _UnclearList(row.line, f"a list can have at most {MAX_COLUMNS:,} columns, not {len(row.cells):,}")
-    if sum(map(_is_marked, rows)) > MAX_COMMENTS:
-        return ParsedPayments((), (f"a list can have at most {MAX_COMMENTS:,} lines that begin with #. Remove some",))
-    layout = _Layout()
-    notes: list[str] = []
-    heading = _find_heading(rows, resolve)
-    if heading is not None:
-        above = [row for row in rows if row.line < heading.line]
-        rows = [row for row in rows if row.line > heading.line]
-        layout = _choose_layout(heading, rows, resolve, find_address)
-        for row in above:
-            if _may_be_payment(row, layout, resolve) or _may_be_payment(row, _Layout(), resolve):
-                if has_total_label(heading.cells[:1]) and any(map(NUMBER.fullmatch, heading.cells)):
-                    raise _UnclearList(heading.line, _TOTALS_ADVICE)  # “Total, $8” passes for a heading
-                advice = "Move the heading to the top, or remove this line"
+class _Reader:
+    """Reads one list: first its layout, then each row."""
+
+    def __init__(self, find_address: FindAddress, find_holder: FindAddress, ledger: LedgerParameters) -> None:
+        self._find_address = find_address
+        self._resolve = cache(partial(_resolve, find_address=find_address))
+        self._resolve_holder = cache(partial(_resolve, find_address=find_holder))
+        self._ledger = ledger
+        self._layout = _Layout()
+        self._rows: list[WrittenRow] = []
+        self._notes: list[str] = []
+
+    def read(self, text: str, answers: Sequence[Answer]) -> ParsedPayments:
+        """Return the payments of the valid rows, and the problems of the others. Raises _UnclearList."""
+        self._read_table(text, answers)
+        payments = []
+        problems = {}
+        for row in self._rows:
+            try:
+                payments.append(self._read_row(row))
+            except StorageError:
+                raise
+            except ChainroomError as error:
+                reason = self._explain_misplaced(row) or end_sentence(explain_mistake(error, 40))
+                problems[row.line] = reason + self._advise_on_heading(row)
+        doubts = {} if problems else self._find_doubts()
+        problems |= doubts
+        reasons = tuple(f"line {line}: {problems[line]}" for line in sorted(problems))
+        numbered = (row for row in self._rows if row.cells[1:] and any(map(AMOUNT_START.match, row.cells)))
+        used = tuple(word for whom, _, memo in map(self._layout.pick, numbered) for word in (whom, memo))
+        first = min(problems, default=0)
+        return ParsedPayments(tuple(payments), reasons, tuple(self._notes), first, bool(doubts), words=used)
+
+    def _read_table(self, text: str, answers: Sequence[Answer]) -> None:
+        """Find the layout, and the rows that should be payments."""
+        rows = payment_rows.read_rows(text, self._resolve_holder)
+        for row in rows:
+            if len(row.cells) > MAX_COLUMNS:
+                raise _UnclearList(row.line, f"a list can have at most {MAX_COLUMNS:,} columns, not {len(row.cells):,}")
+            self._check_quotes(row)
+        if sum(map(is_marked, rows)) > MAX_COMMENTS:
+            raise _UnclearList(0, f"a list can have at most {MAX_COMMENTS:,} lines that begin with #. Remove some")
+        head = 2 * MAX_TRANSFERS + MAX_COMMENTS  # a longer list is refused, so its names aren't looked up
+        rows[:head] = [choose_reading(row, self._resolve) for row in rows[:head]]
+        if heading := _find_heading(rows, self._resolve_holder):
+            above = [row for row in rows if row.line < heading.line]
+            rows = [row for row in rows if row.line > heading.line]
+            self._check_above(above, heading)  # as if there were no heading, and then by its columns
+            self._layout = _read_layout(heading, rows, self._resolve_holder, answers)
+            self._check_above(above, heading)
+            for row in above:
+                self._notes.append(f"Skipped line {row.line}, {'a comment' if is_marked(row) else 'above the heading'}")
+            self._notes.append(f"Skipped the heading on line {heading.line}. {self._layout.describe(rows)}")
+        elif answers:
+            raise _UnclearList(0, f"a column can only be chosen under a heading. Add one, such as: {_HEADING}")
+        self._notes += [f"Skipped line {row.line}, a comment" for row in rows if self._is_comment(row)]
+        self._rows = [row for row in rows if not self._is_comment(row)]
+        if len(self._rows) > MAX_TRANSFERS:
+            raise _UnclearList(0, f"a transaction can have at most {MAX_TRANSFERS} payments, not {len(self._rows)}")
+        spanning = (row for row in self._rows if row.last_line > row.line)
+        self._notes += [f"Line {row.line} has a quoted cell that spans several lines" for row in spanning]
+
+    def _check_quotes(self, row: WrittenRow) -> None:
+        for line in payment_rows.list_doubtful_lines(row)[1:]:
+            inner = choose_reading(line, self._resolve)
+            if is_payment(inner, self._resolve) or (line.cells[1:] and self._may_be_payment(inner)):
                 raise _UnclearList(
-                    row.line, f"it looks like a payment, but comes before the heading on line {heading.line}. {advice}"
+                    line.line,
+                    "this could be a payment, or part of the quoted text above it. If it is a payment, delete the "
+                    "quotation mark that opens that text; if not, put that text on one line.",
                 )
-        notes = [f"Skipped line {row.line}, {_name_skipped(row)}" for row in above]
-        notes.append(f"Skipped the heading on line {heading.line}. {layout.describe(rows)}")
-    comments = {row.line for row in rows if _is_comment(row, layout, resolve)}
-    notes += [f"Skipped line {line}, a comment" for line in sorted(comments)]
-    rows = [row for row in rows if row.line not in comments]
-    if len(rows) > MAX_TRANSFERS:
-        return ParsedPayments((), (f"a transaction can have at most {MAX_TRANSFERS} payments, not {len(rows)}",))
-    rows = [_choose_reading(row, layout, resolve) for row in rows]
-    notes += [
-        f"Line {row.line} has a quoted cell that spans several lines" for row in rows if row.written.count("\n") > 1
-    ]
-    payments, problems = _read_payments(rows, layout, find_address, resolve, ledger)
-    if problems:
-        return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems))
-    doubts += layout.doubts or [  # what the rows mean depends on the heading
-        *_doubt_commas(rows, layout),
-        *_doubt_currencies(rows, layout),
-        *_doubt_contracts(rows, layout, find_holder, find_address),
-    ]
-    if not doubts:
-        return ParsedPayments(tuple(payments), (), tuple(notes))
-    doubts.sort()
-    reasons = tuple(f"line {doubt.line}: {doubt.reason}" for doubt in doubts)
-    return ParsedPayments(tuple(payments), reasons, tuple(notes), doubts[0].line, is_ambiguous=True)
 
+    def _check_above(self, above: list[WrittenRow], heading: WrittenRow) -> None:
+        for row in filter(self._may_be_payment, above):
+            if words.has_total_label(heading.cells[:1]) and any(map(NUMBER.fullmatch, heading.cells)):
+                raise _UnclearList(heading.line, _TOTALS_ADVICE)  # “Total, $8” passes for a heading
+            reason = f"it looks like a payment, but comes before the heading on line {heading.line}"
+            raise _UnclearList(row.line, f"{reason}. Move the heading to the top, or remove this line")
 
-def _read_payments(
-    rows: list[WrittenRow], layout: _Layout, find_address: FindAddress, resolve: Resolve, ledger: LedgerParameters
-) -> tuple[list[Transfer], dict[int, str]]:
-    """Return the payments of the valid rows, and the problems of the others by line."""
-    has_commas = any(row.delimiter == ";" or "," in layout.pick(row)[1] for row in rows)  # ; goes with decimal commas
-    payments: list[Transfer] = []
-    problems: dict[int, str] = {}
-    for row in rows:
-        try:
-            payments.append(_read_row(row, layout, find_address, ledger, has_commas=has_commas))
-        except StorageError:
-            raise
-        except ChainroomError as error:
-            is_first = not layout.heading and row is rows[0]
-            may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.written)
-            advice = " If this is a heading, begin it with # or name a column “amount”." if may_be_heading else ""
-            if _is_totals(row, layout, resolve, payments, ledger):
-                reason = _TOTALS_ADVICE
-            else:
-                reason = _explain_misplaced(row, layout, resolve) or end_sentence(explain_mistake(error, 40))
-            problems[row.line] = f"line {row.line}: {reason}{advice}"
-    return payments, problems
+    def _may_be_payment(self, row: WrittenRow) -> bool:
+        """Return whether a row is a payment, even one with a mistake, and not a title such as “Total, 18”."""
+        recipient, amount, _ = self._layout.pick(row)
+        if self._resolve_holder(recipient):
+            return self._layout.columns.recipient == 0 or bool(NUMBER.fullmatch(amount))
+        is_label = is_marked(row) or row.get(0).endswith(":") or words.find_amounts([recipient])
+        return bool(recipient and not is_label and re.fullmatch(r"\d+([.,]\d+)?( ?CR)?", amount))
 
+    def _is_comment(self, row: WrittenRow) -> bool:
+        """Return whether a row is a comment. A contact's name or another first cell can begin with # too."""
+        layout = self._layout
+        recipient, amount, _ = layout.pick(row)
+        is_filled = len(row.cells) == layout.width and NUMBER.fullmatch(amount)
+        may_be_misspelled = layout.columns.recipient > 0 and is_filled  # as in “#12, Omr, 5”
+        return is_marked(row) and not (may_be_misspelled or self._resolve(recipient))
 
-def _doubt_contracts(
-    rows: list[WrittenRow], layout: _Layout, find_holder: FindAddress, find_address: FindAddress
-) -> Iterator[_Doubt]:
-    """Yield a doubt for each row whose column of addresses names a contract other than its recipient."""
-    columns = [column for column in find_addresses(layout.heading) if column not in layout.columns[:2]]
-    for row in rows:
-        recipient = layout.pick(row)[0]
-        for column in columns:
-            cell = row.cells[column] if column < len(row.cells) else ""
-            contract = None if not cell or _resolve(cell, find_holder) else _resolve(cell, find_address)
-            if contract not in (None, find_address(recipient)):
-                name = clean(recipient, 40)
-                reason = (
-                    f"this could pay {name} or the contract “{clean(cell, 64)}”. To pay the contract, write its name "
-                    f"in place of {name}; otherwise, clear the cell under “{clean(layout.heading[column], 64)}”."
-                )
-                yield _Doubt(row.line, reason)
-
-
-def _doubt_commas(rows: list[WrittenRow], layout: _Layout) -> Iterator[_Doubt]:
-    """Yield one doubt for all rows whose amount a comma may have cut, if there are any."""
-    cut = [row for row in rows if layout.find_cut_amount(row)]
-    if layout.is_filled_by(rows):  # a cut amount would have made its row longer, unless it had no memo
-        following = layout.columns.amount + 1
-        cut = [row for row in cut if following == layout.columns.memo and not _CODE.match(row.cells[following])]
-    if cut:
-        first, *others = cut
-        yield _Doubt(first.line, layout.describe_cut_amount(first) + _name_others(others))
-
-
-def _doubt_currencies(rows: list[WrittenRow], layout: _Layout) -> Iterator[_Doubt]:
-    """Yield one doubt for all rows that name a token or a currency other than the coin, if there are any."""
-    columns = [column for column in find_currencies(layout.heading) if column not in layout.columns[:2]]
-
-    def find_currency(row: WrittenRow) -> str:
-        cells = (row.cells[column] for column in columns if column < len(row.cells))
-        return next((cell for cell in cells if cell.strip().casefold() not in _COIN_NAMES), "")
-
-    if foreign := [row for row in rows if find_currency(row)]:
-        first, *others = foreign
-        reason = (
-            f"it names “{clean(find_currency(first), 64)}”, but a list can only pay coins. To pay coins, change that "
-            f"cell to {COIN_SYMBOL}; otherwise, delete the row. Tokens can be sent one at a time on the Wallet screen."
-        )
-        yield _Doubt(first.line, reason + _name_others(others))
-
-
-def _name_others(rows: list[WrittenRow]) -> str:
-    if not rows:
-        return ""
-    return f" Also check {'lines' if rows[1:] else 'line'} {', '.join(str(row.line) for row in rows)}."
-
-
-def _is_totals(
-    row: WrittenRow, layout: _Layout, resolve: Resolve, above: Sequence[Transfer], ledger: LedgerParameters
-) -> bool:
-    """Return whether a row that can't be paid seems to add up others, by its label or by its amount."""
-    recipient, amount, _ = layout.pick(row)
-    if resolve(recipient):
-        return False
-    if not recipient:
-        labels = row.cells
-    elif _AMOUNT_START.match(recipient):  # the number of payments
-        labels = [recipient, row.cells[0]]
-    else:
-        labels = [recipient]
-    if has_total_label(labels):
-        return True
-    if len(above) < 2 or (recipient and not any(map(mentions_total, labels))):
-        return False
-    try:
-        return read_amount(amount, ledger) == sum(payment.amount for payment in above)
-    except ChainroomError:
-        return False
-
-
-def _explain_misplaced(row: WrittenRow, layout: _Layout, resolve: Resolve) -> str:
-    """Return advice for a row whose recipient is missing, or has changed places with the amount; otherwise nothing."""
-    recipient, amount, _ = layout.pick(row)
-    if NUMBER.fullmatch(amount) and not recipient:
-        return "The recipient is missing. Enter a name or an address, or remove this line."
-    if not (amount and NUMBER.fullmatch(recipient)) or NUMBER.fullmatch(amount):
-        return ""
-    if resolve(recipient) and not resolve(amount):  # a recipient may be called by a number
-        return ""
-    if layout.columns.recipient < layout.columns.amount:
-        return "Put the recipient first, then the amount."
-    return "Put the amount first, then the recipient, as in the heading."
-
-
-def _split_at_stray_quotes(rows: list[WrittenRow], resolve: Resolve) -> tuple[list[WrittenRow], list[_Doubt]]:
-    """Return the rows and doubts, after taking apart those whose quotation marks have swallowed a payment."""
-
-    def is_swallowed(line: WrittenRow) -> bool:
-        return _is_payment(line, resolve) or (len(line.cells) > 1 and _may_be_payment(line, _Layout(), resolve))
-
-    split: list[WrittenRow] = []
-    doubts: list[_Doubt] = []
-    for row in rows:
-        lines = list_doubtful_lines(row)
-        if swallowed := next(filter(is_swallowed, lines[1:]), None):
-            split += [line for line in lines if any(line.cells)]
-            reason = (
-                "this could be a payment, or part of the quoted text above it. If it is a payment, delete the "
-                "quotation mark that opens that text; if not, put that text on one line."
+    def _read_row(self, row: WrittenRow) -> Transfer:
+        layout = self._layout
+        recipient, amount, memo = layout.pick(row)
+        if len(row.cells) < 2 or not (AMOUNT_START.match(amount) or self._resolve(recipient)):
+            # The line isn't quoted, since it may be a password.
+            raise ChainroomError("A payment needs a recipient and an amount, in separate columns.")
+        is_usual = layout.columns[:2] == (0, 1) and len(layout.heading) <= 3
+        is_too_long = len(row.cells) > layout.width and any(row.cells[len(layout.heading) :])
+        if is_too_long and not (is_usual or layout.is_memo_last):
+            raise ChainroomError(
+                f"it has more cells than the heading; put quotes around any cell with a “{row.delimiter}”"
             )
-            doubts.append(_Doubt(swallowed.line, reason))
-        else:
-            split.append(row)
-    return split, doubts
+        if re.fullmatch(r"\d{1,3}\.\d{3}", amount) and any(map(self._has_decimal_comma, self._rows)):
+            raise ChainroomError("This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0.")
+        if re.fullmatch(r"\+?[1-9]\d{0,2}\.\d{3} ?(CR)?", amount, re.IGNORECASE) and not layout.is_english:
+            raise ChainroomError(
+                f"{amount} is ambiguous, since some languages group thousands with a point. Write it like 1250 or "
+                f"1.25, or use an English heading, such as: {_HEADING}."
+            )
+        transfer = Transfer(self._find_address(recipient), read_amount(amount, self._ledger), memo)
+        transfer.check(self._ledger)
+        return transfer
 
+    def _has_decimal_comma(self, row: WrittenRow) -> bool:
+        return row.delimiter == ";" or "," in row.get(self._layout.columns.amount)  # ; goes with decimal commas
 
-def _choose_reading(row: WrittenRow, layout: _Layout, resolve: Resolve) -> WrittenRow:
-    """Return the first reading of a row that is most like a payment."""
+    def _explain_misplaced(self, row: WrittenRow) -> str:
+        """Return advice for a row of totals, or one whose recipient is missing or misplaced; otherwise nothing."""
+        recipient, amount, _ = self._layout.pick(row)
+        if self._resolve(recipient):
+            return ""
+        if words.has_total_label([recipient, row.cells[0]]):
+            return _TOTALS_ADVICE
+        if NUMBER.fullmatch(amount):
+            return "" if recipient else "The recipient is missing. Enter a name or an address, or remove this line."
+        if not (amount and NUMBER.fullmatch(recipient)):
+            return ""
+        if self._layout.columns.recipient < self._layout.columns.amount:
+            return "Put the recipient first, then the amount."
+        return "Put the amount first, then the recipient, as in the heading."
 
-    def rate(reading: WrittenRow) -> tuple[bool, bool]:
-        recipient, amount, _ = layout.pick(reading)
-        return bool(resolve(recipient)), bool(_AMOUNT_START.match(amount))
+    def _advise_on_heading(self, row: WrittenRow) -> str:
+        first, *others = self._rows
+        if self._layout.heading or row is not first or not others or re.search(r"\d", row.written):
+            return ""
+        if any(NUMBER.fullmatch(cell) for other in others for cell in other.cells[2:]):  # # would pay the second column
+            return " If this is a heading, name the columns to use “recipient” and “amount”."
+        return " If this is a heading, begin it with # or name a column “amount”."
 
-    return max(list_readings(row), key=rate)
+    def _find_doubts(self) -> dict[int, str]:
+        """Return the first line with each kind of second reading, and the advice for both readings."""
+        doubts: dict[int, str] = {}
+        for doubt in self._doubt_comma, self._doubt_memo, self._doubt_currency, self._doubt_contract:
+            if found := [(row.line, reason) for row in self._rows if (reason := doubt(row))]:
+                (line, reason), *others = found
+                lines = ", ".join(str(other) for other, _ in others)
+                more = f" Also check {'lines' if others[1:] else 'line'} {lines}."
+                doubts.setdefault(line, reason + more if others else reason)
+        return doubts
 
+    def _doubt_comma(self, row: WrittenRow) -> str:
+        """Doubt an amount that a comma may have cut. A spreadsheet drops the zeros of 2.00, but keeps a unit."""
+        layout = self._layout
+        following = layout.columns.amount + 1
+        amount = row.get(layout.columns.amount)
+        rest = row.get(following)
+        is_whole = re.fullmatch(r"[+−]?\d[\d\s'’]*(\.\d{3})?", amount)
+        end = _AMOUNT_END.match(rest)
+        if not (row.delimiter == "," and is_whole and end and f"{amount},{rest}" in row.written):
+            return ""
+        number = f"{amount},{end[0]}"
+        is_spaced = f", {number}" in row.written  # whoever typed this puts a space after a delimiter
+        is_likely = is_spaced or re.search(r",000\b", number)
+        # In an export, a cut amount would have made its row longer, unless it had no memo.
+        is_export = self._rows[1:] and all(
+            len(layout.heading) <= len(other.cells) <= layout.width for other in self._rows
+        )
+        may_lack_memo = following == layout.columns.memo and not _CODE.match(rest)
+        if is_export and not (is_likely or may_lack_memo):
+            return ""
+        written = clean(payment_rows.join_lines(row.written).strip(), 120)
+        return (
+            f"in “{written}”, {clean(number, 40)} could be one number. "
+            f"If it is, write it like 1000 or 2.5; if not, write the amount as “{clean(amount, 40)} {COIN_SYMBOL}”."
+        )
 
-def _has_payment(cells: list[str], resolve: Resolve) -> bool:
-    return len(cells) > 1 and any(map(_AMOUNT_START.match, cells)) and any(map(resolve, cells[:_SEARCHED_CELLS]))
+    def _doubt_memo(self, row: WrittenRow) -> str:
+        _, amount, memo = self._layout.pick(row)
+        other = next(filter(_MONEY.fullmatch, [memo, *row.cells[2:]]), "")
+        if self._layout.heading or not other:
+            return ""
+        return f"both {amount} and {clean(other, 40)} could be the amount. Add a heading, such as: {_HEADING}."
 
+    def _doubt_currency(self, row: WrittenRow) -> str:
+        cells = (row.get(column) for column in self._layout.currencies if column not in self._layout.columns[:2])
+        currency = next((cell for cell in cells if cell.casefold() not in _COIN_NAMES), "")
+        return currency and (
+            f"it names “{clean(currency, 64)}”, but a list can only pay coins. To pay coins, change that cell to "
+            f"{COIN_SYMBOL}; otherwise, delete the row. Tokens can be sent one at a time on the Wallet screen."
+        )
 
-def _is_payment(row: WrittenRow, resolve: Resolve) -> bool:
-    return any(_has_payment(reading.cells, resolve) for reading in list_readings(row))
-
-
-def _may_be_payment(row: WrittenRow, layout: _Layout, resolve: Resolve) -> bool:
-    """Return whether a row is a payment, even one with a mistake, and not a title such as “Total, 18”."""
-    reading = _choose_reading(row, layout, resolve)
-    recipient, amount, _ = layout.pick(reading)
-    if resolve(recipient):
-        return layout.columns.recipient == 0 or bool(NUMBER.fullmatch(amount))
-    is_label = _is_marked(row) or reading.cells[0].endswith(":") or find_amounts([recipient])
-    return bool(recipient and not is_label and re.fullmatch(r"\d+([.,]\d+)?( ?CR)?", amount))
+    def _doubt_contract(self, row: WrittenRow) -> str:
+        """Doubt a row in which another column for recipients names a contract, which the layout has ignored."""
+        recipient = self._layout.pick(row)[0]
+        name = clean(recipient, 40)
+        for column in self._layout.other_payees:
+            cell = row.get(column)
+            is_contract = cell and self._resolve(cell) and not self._resolve_holder(cell)
+            if is_contract and self._resolve(cell) != self._resolve(recipient):
+                return (
+                    f"this could pay {name} or the contract “{clean(cell, 64)}”. To pay the contract, write its name "
+                    f"in place of {name}; otherwise, clear the cell under “{clean(self._layout.heading[column], 64)}”."
+                )
+        return ""
 
 
 def _find_heading(rows: list[WrittenRow], resolve: Resolve) -> WrittenRow | None:
-    """Return the heading, also one that was sorted in among the payments."""
-    top = [row for row in rows[: MAX_TRANSFERS + 1] if not any(resolve(way.cells[0]) for way in list_readings(row))]
-    unpaid = [row for row in top if not _is_payment(row, resolve)]  # under another delimiter, a memo may be a title
-    other_readings = [reading for row in unpaid for reading in list_readings(row)[1:]]
-    heading = next(filter(_is_heading, [*top, *other_readings]), None) or next(filter(_names_amounts, unpaid), None)
-    if heading is None:
-        return None
-    readings = (reading for reading in list_readings(heading) if len(reading.cells) > 1)
-    return max((reading for reading in readings if find_amounts(_list_titles(reading))), key=_rate_heading)
+    """Return the heading, also one that was sorted in among the payments, or that has only some of the usual words."""
+    top = [row for row in rows[: MAX_TRANSFERS + 1] if not resolve(row.cells[0])]
+    titled = [row for row in top if not is_marked(row) or (row.cells[0] == "#" and len(_list_titles(row)) > 2)]
+    headings = [row for row in titled if words.is_heading(_list_titles(row))]
+    worded = [row for row in titled if not any(map(NUMBER.fullmatch, row.cells)) and not is_payment(row, resolve)]
+    headings += [row for row in worded if len(_list_titles(row)) > 2 and words.find_amounts(row.cells)]
+    headings += [row for row in worded if len(_list_titles(row)) > 1 and words.find_recipients(row.cells)]
+    return next(iter(headings), None)
 
 
-def _rate_heading(reading: WrittenRow) -> tuple[bool, int, bool]:
-    """Rate a reading of a heading, which may be pasted above typed rows. A sign before a space may be punctuation."""
-    sign = reading.delimiter
-    unspaced = reading.written.count(sign) - reading.written.count(f"{sign} ")
-    return sign == "\t", unspaced, sign == ";" and "," not in reading.cells[0]
-
-
-def _is_heading(row: WrittenRow) -> bool:
-    titles = _list_titles(row)
-    is_numbered = titles[:1] == ["#"] and len(titles) > 2  # that is the heading of a row's number
-    return (is_numbered or not _is_marked(row)) and is_heading(titles)
-
-
-def _names_amounts(row: WrittenRow) -> bool:
-    """Return whether a row is a heading but for the recipients, for which banks have many words."""
-    has_titles = len(_list_titles(row)) > 2 and not any(map(NUMBER.fullmatch, row.cells))
-    return has_titles and not _is_marked(row) and bool(find_amounts(_list_titles(row)))
-
-
-def _choose_layout(heading: WrittenRow, rows: list[WrittenRow], resolve: Resolve, find_address: FindAddress) -> _Layout:
-    """Return the layout under a heading. If ``resolve`` knows none of its recipients, all names count."""
-    layout = _read_layout(heading, rows, resolve)
-    if any(resolve(layout.pick(_choose_reading(row, layout, resolve))[0]) for row in rows):
-        return layout
-    return _read_layout(heading, rows, cache(partial(_resolve, find_address=find_address)))
-
-
-def _read_layout(heading: WrittenRow, rows: list[WrittenRow], resolve: Resolve) -> _Layout:
+def _read_layout(heading: WrittenRow, rows: list[WrittenRow], resolve: Resolve, answers: Sequence[Answer]) -> _Layout:
     """Return the layout of the rows under a heading. Raises _UnclearList."""
-    unmarked = (row for row in rows if not _is_marked(row) or _is_payment(row, resolve))
-    table = [
-        max((reading.cells for reading in list_readings(row)), key=partial(_has_payment, resolve=resolve))
-        for row in islice(unmarked, MAX_TRANSFERS)
-    ]
-
-    def get_column(column: int) -> list[str]:
-        return [cells[column] if column < len(cells) else "" for cells in table]
-
     titles = _list_titles(heading)
+    width = len(heading.cells)
+    unmarked = (row for row in rows if not is_marked(row) or any(map(resolve, row.cells[: len(titles)])))
+    table = list(islice(unmarked, MAX_TRANSFERS))
+    padded = titles + [""] * (width - len(titles))
+    columns = [Column(index, title, [row.get(index) for row in table]) for index, title in enumerate(padded)]
+    head = Heading(titles, columns, resolve)
     try:
-        columns, reasons = find_columns(titles, get_column, resolve)
+        chosen = head.find_columns(answers)
     except UnclearHeading as error:
-        raise _UnclearList(heading.line, str(error)) from None
-    if unit := find_other_unit(titles[columns.amount]):
-        reasons.append(
-            f"the heading names “{clean(unit, 64)}”, but a list can only pay coins. Give the amounts in coins, under "
-            f"the heading “Amount ({COIN_SYMBOL})”."
+        raise _UnclearList(heading.line, str(error)) from error
+    amount_title = columns[chosen.amount].title
+    if unit := find_other_unit(amount_title):
+        advice = f"Give the amounts in coins, under the heading “Amount ({COIN_SYMBOL})”."
+        raise _UnclearList(
+            heading.line, f"the heading names “{clean(unit, 64)}”, but a list can only pay coins. {advice}"
         )
-    doubts = tuple(_Doubt(heading.line, reason) for reason in reasons)
-    return _Layout(tuple(titles), columns, len(heading.cells), doubts)
+    is_english = words.is_english(titles, amount_title)
+    payees = head.find_other_payees(chosen)
+    return _Layout(tuple(titles), chosen, width, head.find_currencies(), payees, is_english=is_english)
 
 
 def _list_titles(row: WrittenRow) -> list[str]:
@@ -516,24 +411,6 @@ def _list_titles(row: WrittenRow) -> list[str]:
     return titles
 
 
-def _is_marked(row: WrittenRow) -> bool:
-    return row.written.lstrip().lower().startswith(("#", "sep="))
-
-
-def _name_skipped(row: WrittenRow) -> str:
-    return "a comment" if _is_marked(row) else "above the heading"
-
-
-def _is_comment(row: WrittenRow, layout: _Layout, resolve: Resolve) -> bool:
-    """Return whether a row is a comment. A contact's name or another first cell can begin with # too."""
-    if not _is_marked(row):
-        return False
-    if layout.columns.recipient and len(row.cells) == layout.width and NUMBER.fullmatch(layout.pick(row)[1]):
-        return False  # as in “#12, Omr, 5”, where the name is misspelled
-    readings = list_readings(row) if layout.is_usual else [row]
-    return not any(resolve(layout.pick(reading)[0]) for reading in readings)
-
-
 def _resolve(whom: str, find_address: FindAddress) -> Address | None:
     try:
         return find_address(whom)
@@ -541,23 +418,3 @@ def _resolve(whom: str, find_address: FindAddress) -> Address | None:
         raise
     except ChainroomError:
         return None
-
-
-def _read_row(
-    row: WrittenRow, layout: _Layout, find_address: FindAddress, ledger: LedgerParameters, *, has_commas: bool
-) -> Transfer:
-    recipient, amount, memo = layout.pick(row)
-    if len(row.cells) < 2 or not (_AMOUNT_START.match(amount) or _resolve(recipient, find_address)):
-        sentence = "A payment needs a recipient and an amount, in separate columns."
-        raise InvalidInput(
-            "payment", "", "a recipient and an amount are needed", sentence=sentence
-        )  # it may be a password
-    layout.check_cells(row)
-    if has_commas and re.fullmatch(r"\d{1,3}\.\d{3}", amount):
-        sentence = "This amount is ambiguous in a list with decimal commas. Write it like 1000 or 1,0."
-        raise InvalidInput(
-            "amount", amount, "unambiguous in a list with decimal commas: 1000 or 1,0", sentence=sentence
-        )
-    transfer = Transfer(find_address(recipient), read_amount(amount, ledger), memo)
-    transfer.check(ledger)
-    return transfer

@@ -2,14 +2,18 @@
 
 from typing import Final
 
-MEMO: Final = (
-    r"memos?|message|reference|ref|purpose|verwendungszweck|zweck|betreff|nachricht|motif|libellé|référence|concepto|"
-    r"causale|omschrijving|tytuł|назначение|メモ|备注|메모"
+_FOREIGN_MEMO: Final = (
+    r"verwendungszweck|zweck|betreff|nachricht|motif|libellé|référence|concepto|causale|omschrijving|tytuł|назначение|"
+    r"メモ|备注|메모"
 )
-REMARK: Final = r"notes?|comments?|description|reason|remarks?|details|text|for|notiz|kommentar|bemerkung|nota"
+_FOREIGN_REMARK: Final = r"notiz|kommentar|bemerkung|nota"
+MEMO: Final = rf"memos?|message|reference|ref|purpose|{_FOREIGN_MEMO}"
+REMARK: Final = rf"notes?|comments?|description|reason|remarks?|details|text|for|{_FOREIGN_REMARK}"
+_ENGLISH_THIRD_MEMO: Final = (
+    "subject|label|what|why|invoices?|items?|info|information|desc|descr|descriptions|detail|references|"
+    "messages|msg|narrative|narration|particulars|remittance|explanation|occasion|regarding|re|concept"
+)
 _THIRD_MEMOS: Final = {
-    "English": "subject|label|what|why|invoices?|items?|info|information|desc|descr|descriptions|detail|references|"
-    "messages|msg|narrative|narration|particulars|remittance|explanation|occasion|regarding|re|concept",
     "German": "(zahlungs)?(referenz|grund|zweck)|beschreibung|buchungstext|mitteilung(en)?|(an|be)merkung(en)?|notizen|"
     "kommentare|hinweis|vermerk|verwendung|bezeichnung|anlass|wofür|rechnung(snummer|snr)?|artikel",
     "French": "objet|communication|commentaires?|remarques?|observations?|intitulé|désignation|raison|texte|facture",
@@ -40,7 +44,8 @@ _THIRD_MEMOS: Final = {
     "Chinese": "備註|備注|说明|說明|附言|描述|留言|注释|事由",
     "Korean": "비고|적요|내용|설명|메시지|코멘트|용도",
 }
-THIRD_MEMO: Final = "|".join([MEMO, REMARK, *_THIRD_MEMOS.values()])
+FOREIGN_MEMO: Final = "|".join([_FOREIGN_MEMO, _FOREIGN_REMARK, *_THIRD_MEMOS.values()])
+THIRD_MEMO: Final = f"{MEMO}|{REMARK}|{_ENGLISH_THIRD_MEMO}|{FOREIGN_MEMO}"
 """The titles for the last of three columns, where a memo is expected."""
 BESIDE_MEMO: Final = (
     r"number|no|nr|n|id|line|public|optional|your|our|short|additional|extra|transaction|or|"

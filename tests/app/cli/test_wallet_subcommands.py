@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from click.testing import Result
 
+from app.base.storage.list_encoding import guess_encoding
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
 from app.run.contracts.calls import build_create
@@ -206,6 +207,62 @@ def test_at_a_terminal_a_list_is_shown_before_the_password(send_list: list[str],
         assert child.wait() == 0
 
 
+@pytest.fixture
+def send_unclear_list(send_list: list[str]) -> list[str]:
+    """Return the arguments that pay a list with two columns of numbers, and a memo that chardet misreads."""
+    text = f"Name,Total hours,Pay,Memo\r\n{TO},10,12,crêpes\r\nMain,4,3,\r\n"
+    Path(send_list[3]).write_bytes(text.encode("cp1252"))
+    return send_list
+
+
+def test_a_script_answers_with_options(
+    send_unclear_list: list[str], chainroom: Chainroom, check_failure: CheckFailure, run: str
+) -> None:
+    send = (*send_unclear_list, "--password-stdin")
+    before = chainroom("wallet", "history", "--run", run).stdout
+    asked = chainroom(*send, stdin=PASSWORD)
+    assert asked.exit_code == 1
+    assert "--column 2 for “Total hours” (10 · 4) or --column 3 for “Pay” (12 · 3)" in asked.stderr
+    guess = guess_encoding(Path(send[3]).read_bytes())
+    check_failure(chainroom(*send, "--column", "Pay", stdin=PASSWORD), f"add --encoding {guess}")
+    assert chainroom("wallet", "history", "--run", run).stdout == before
+    paid = chainroom(*send, "--column", "3", "--encoding", "windows-1252", stdin=PASSWORD)
+    assert f"12 CR to {TO}, memo “crêpes”" in paid.stderr
+    assert "sent 15 CR" in paid.stdout
+
+
+@pytest.mark.needs("pseudo-terminals")
+def test_a_terminal_is_asked_for_the_column_and_the_encoding(send_unclear_list: list[str], home: Path) -> None:
+    import pexpect
+
+    env = {**os.environ, "CHAINROOM_HOME": str(home)}
+    arguments = ["-m", "app", *send_unclear_list]
+    with pexpect.spawn(sys.executable, arguments, env=env, encoding="utf-8", timeout=PATIENCE_S) as child:
+        child.expect_exact("Which column has the amounts?")
+        assert "3  “Pay”: 12 · 3" in child.before
+        child.sendline("3")
+        child.expect(r"Which one is right\? \[(\d+)\]")
+        guess = guess_encoding(Path(send_unclear_list[3]).read_bytes())
+        assert re.search(rf" {child.match[1]} .*\({guess}\)", child.before)
+        child.sendline(re.findall(r"(\d+) +Western, DOS.*“crÛpes”", child.before)[0])
+        child.expect("Password: ")
+        assert f"12 CR to {TO}, memo “crÛpes”" in child.before
+        child.sendline(PASSWORD)
+        child.expect("sent 15 CR")
+        child.expect(pexpect.EOF)
+
+
+def test_letters_that_are_not_used_need_no_answer(send_list: list[str], do: Do) -> None:
+    Path(send_list[3]).write_bytes("Name;Betrag;Größe\nMain;2;groß\n".encode("cp1252"))
+    assert "sent 2 CR" in do(*send_list[1:], "--password-stdin", stdin=PASSWORD)
+
+
+def test_a_space_only_groups_thousands(chainroom: Chainroom, check_failure: CheckFailure, do: Do, run: str) -> None:
+    options = ("--faucet", "--run", run, "--for", "0s")
+    check_failure(chainroom("wallet", "send", "Main", "2 50", *options), "spaces only between thousands")
+    assert "1.25 CR" in do("send", "Main", "1.250", *options)
+
+
 def test_a_script_sees_its_list_only_on_standard_error(
     send_list: list[str], chainroom: Chainroom, restored: str
 ) -> None:
@@ -226,13 +283,14 @@ def test_a_spreadsheet_in_dollars_is_paid_only_without_its_totals_and_in_coins(
     payments = f"date,recipient,amount (USD)\r\n1 May,{TO},12.00\r\n2 May,Main,7.50\r\n"
     (tmp_path / "list.csv").write_bytes(f"{payments}Total,,19.50\r\n".encode("utf-8-sig"))
     refused = chainroom(*send_list, "--password-stdin", stdin=PASSWORD)
+    assert (refused.exit_code, refused.stdout) == (1, "")
+    assert "line 1: the heading names “USD”" in refused.stderr
+    payments = payments.replace("USD", "CR")
+    (tmp_path / "list.csv").write_bytes(f"{payments}Total,,19.50\r\n".encode("utf-8-sig"))
+    refused = chainroom(*send_list, "--password-stdin", stdin=PASSWORD)
     assert refused.exit_code == 1
     assert "line 4: This looks like a row of totals" in refused.stderr
     (tmp_path / "list.csv").write_bytes(payments.encode("utf-8-sig"))
-    refused = chainroom(*send_list, "--password-stdin", stdin=PASSWORD)
-    assert (refused.exit_code, refused.stdout) == (1, "")
-    assert "line 1: the heading names “USD”" in refused.stderr
-    (tmp_path / "list.csv").write_bytes(payments.replace("USD", "CR").encode("utf-8-sig"))
     assert "sent 19.5 CR" in chainroom(*send_list, "--password-stdin", stdin=PASSWORD).stdout
 
 
@@ -473,16 +531,17 @@ def test_contacts_are_paid_by_name(
     payments.write_text("zoe, 2.5, lunch\nMain, 1\nZoe\u0308, 1")
     send = ("send", "--many", payments, "--run", run, "--password-stdin", "--json")
     assert json.loads(do(*send, stdin=PASSWORD))["to"][0] == TO
-    for memo, options in (("4711", ()), ("à 5 €", ("--encoding", "windows-1252"))):
+    western = ("--encoding", "windows-1252", "--for", "1s")
+    for memo in "4711", "à 5 €":
         payments.write_text(f";May;\nName;Amount;Reference\nZoë;15;{memo}\n", encoding="cp1252")
-        assert json.loads(do(*send, *options, "--for", "1s", stdin=PASSWORD))["to"] == TO
+        assert json.loads(do(*send, *western, stdin=PASSWORD))["to"] == TO
         assert memo in [row["memo"] for row in json.loads(do("history", "--run", run, "--json"))]
     misread = chainroom("wallet", *send, stdin=PASSWORD)
     assert misread.exit_code == 1
-    assert re.search(r"read as windows-1251, which gives .*“Zoл”.*--encoding", misread.stderr)
+    assert re.search(r"Read as windows-1251, it has .*“Zoл”.*--encoding", misread.stderr)
     for memo in ("• rent", "© 2026", "µ"):
         payments.write_text(f"Nom;Montant;Commentaire\nMain;1;{memo}\n", encoding="cp1252")
-        do(*send, "--for", "1s", stdin=PASSWORD)
+        do(*send, *western, stdin=PASSWORD)
         assert memo in [row["memo"] for row in json.loads(do("history", "--run", run, "--json"))]
     for line, reason in (
         ("Fauset, 2.5", "line 1: There is no recipient with this name. Did you mean Faucet? Write lines such as"),

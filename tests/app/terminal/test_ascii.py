@@ -16,7 +16,7 @@ DRAWN = [
     *(Path(app.__file__).parent / folder for folder in ("terminal", "views", "run", "timeline", "figures")),
     Path(chain.__file__).parent / "analytics",
 ]
-READERS = {"csv_export.py", "memo_titles.py", "payment_columns.py"}
+READERS = {"csv_export.py", "memo_titles.py", "payment_columns.py", "payment_titles.py"}
 """Their characters are those that users may write."""
 DIALOGS = (["M"], ["o"], ["ctrl+s"], ["f"], ["a"], ["?"], ["f1"], ["enter"], in_menu("Bookmark"), in_menu("New run"))
 

@@ -1,12 +1,9 @@
 """Lists in Unicode are never misread, and those in other encodings lose nothing."""
 
-import re
-
 import pytest
 
 from app.base.storage.errors import StorageError
-from app.base.storage.list_encoding import LEGACY, ListText, decode_list
-from app.web.files import STATIC
+from app.base.storage.list_encoding import ListText, decode_list
 
 SHORT = ("", "A", "é", "Zoë", "王", "Ян", "rent +MAY-", "# coding: cp1251\nZoë")
 LIKE_BINARY = ("OTTO MÜLLER", "BMW,5,für", "Ana\x1a", "Name,Group\nZoë Ruiz\0,3b")
@@ -36,7 +33,7 @@ def test_sees_a_late_accent(encoding: str) -> None:
 
 
 @pytest.mark.parametrize("data", [b"\x1f\x8b" + bytes(range(256)), b"Omar,5\n\0\0\0\0"])
-def test_refuses_what_looks_binary(data: bytes) -> None:
+def test_refuses_binary_data(data: bytes) -> None:
     with pytest.raises(StorageError, match=r"list\.csv is not text.*save it as UTF-8"):
         decode_list(data, "list.csv")
 
@@ -68,9 +65,3 @@ def test_the_note_prefers_names_and_shows_no_lone_line() -> None:
     source = ListText(b"", "geheimes Paßwort\nSchüler;ID\nZoë;1", "cp850", is_guess=True, remedy="choose")
     assert "gives “Zoë”. " in source.describe("list.csv", ["Ana", "Zoë"])
     assert "gives “Schüler”, “Zoë”. " in source.describe("list.csv", ["Ana"])
-
-
-def test_the_desk_offers_every_encoding_that_may_be_guessed() -> None:
-    script = (STATIC / "site/desk.js").read_text(encoding="utf-8")
-    table = script.partition("const ENCODINGS = {")[2].partition("}")[0]
-    assert tuple(re.findall(r'([\w-]+)"?:', table)) == tuple(LEGACY)

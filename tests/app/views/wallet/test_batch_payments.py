@@ -25,8 +25,8 @@ def find_address(text: str) -> Address:
     raise ChainroomError("There is no recipient with this name.")
 
 
-def read(text: str) -> ParsedPayments:
-    return parse_payments(text, find_address, NINE_DECIMALS)
+def read(text: str, *answers: str | int) -> ParsedPayments:
+    return parse_payments(text, find_address, NINE_DECIMALS, answers=answers)
 
 
 def describe(payment: Transfer) -> str:
@@ -61,15 +61,11 @@ def test_one_refusal_names_every_line_with_a_doubtful_comma() -> None:
     [
         ("Omar,2,50 rent", "“2 CR”", {"Omar,2 CR,50 rent": ["Omar 2: 50 rent"], "Omar,2.5,rent": ["Omar 2.5: rent"]}),
         ("Omar,1,5", "“1 CR”", {"Omar,1 CR,5": ["Omar 1: 5"], "Omar,1.5,": ["Omar 1.5"]}),
+        ("Omar;1;12,50", "Recipient, Amount, Memo", {"Recipient;Memo;Amount\nOmar;1;12,50": ["Omar 12.5: 1"]}),
         (
-            "Name,Amount,Total\nOmar,3,12",
-            "Delete the column",
-            {"Name,Amount\nOmar,3": ["Omar 3"], "Name,Total\nOmar,12": ["Omar 12"]},
-        ),
-        (
-            "Name,Amount,Account\nOmar,2,Savings",
-            "Delete the column",
-            {"Name,Amount\nOmar,2": ["Omar 2"], "Amount,Account\n2,Savings": ["Savings 2"]},
+            "Name\tBetrag\nOmar\t1.125",
+            "English heading",
+            {"Recipient\tAmount\nOmar\t1.125": ["Omar 1.125"], "Name\tBetrag\nOmar\t1125": ["Omar 1 125"]},
         ),
         ("Name,Amount (USD)\nOmar,25", "“Amount (CR)”", {"Name,Amount (CR)\nOmar,20": ["Omar 20"]}),
         ("Name,Amount,Token\nOmar,25,PZZ", "change that cell to CR", {"Name,Amount,Token\nOmar,25,CR": ["Omar 25"]}),
@@ -89,6 +85,56 @@ def test_the_advice_leads_to_each_reading(text: str, advice: str, corrections: d
     for corrected, payments in corrections.items():
         reading = read(corrected)
         assert ([describe(payment) for payment in reading.payments], reading.problems) == (payments, ())
+
+
+@pytest.mark.parametrize(
+    ("text", "payments"),
+    [
+        ("Name;Total hours;Pay\nOmar;10;120", {"Total hours": "Omar 10", "Pay": "Omar 120"}),
+        ("Name;Amount;Total\nOmar;3;12", {"Amount": "Omar 3", "Total": "Omar 12"}),
+        ("Name,Pay\nOmar,3,rent", {"Pay": "Omar 3: rent"}),
+        ("Name;Account;Total\nOmar;4711;3", {"Total": "Omar 3"}),
+        ("Account,Member,Amount\nSavings,Omar,2", {"Account": "Savings 2", "Member": "Omar 2"}),
+    ],
+)
+def test_each_answer_pays_its_column(text: str, payments: dict[str, str]) -> None:
+    asked = read(text)
+    assert not asked.payments
+    assert [column.title for column in asked.question.choices] == list(payments)
+    for column in asked.question.choices:
+        for answer in column.position, column.title.upper(), str(column.position + 1):
+            reading = read(text, answer)
+            assert ([*map(describe, reading.payments)], reading.problems) == ([payments[column.title]], ())
+
+
+def test_the_amounts_and_the_recipients_are_asked_in_turn() -> None:
+    text = "Account;Member;Hours;Pay\nSavings;Omar;10;120"
+    assert read(text).question.title == read(text, "Member").question.title == "Which column has the amounts?"
+    assert read(text, "Pay").question.title == "Which column has the recipients?"
+    assert [*map(describe, read(text, "Member", "Pay").payments)] == ["Omar 120"]
+
+
+@pytest.mark.parametrize(
+    ("text", "answers", "cause"),
+    [
+        ("Name;Hours;Pay\nOmar;1;2", ["Wage"], "no column is called “Wage”"),
+        ("Name;Pay;Pay\nOmar;1;2", ["Pay"], "several columns are called “Pay”"),
+        ("Name;Hours;Pay\nOmar;1;2", ["Hours", "Pay"], "only one column for the amounts"),
+        ("Name;Amount;Checked by\nOmar;1;Ines", ["Checked by"], "“Checked by” has no amounts"),
+        ("Name;Amount;Total\nOmar;;2", ["Amount"], "The amount must be"),
+        ("Name;Hours;Pay (USD)\nOmar;1;2", ["3"], "names “USD”"),
+        ("Name\tStunden\tLohn\nOmar\t1\t1.250", ["Lohn"], "1.250 is ambiguous"),
+        ("Omar;1;2", ["3"], "only be chosen under a heading"),
+    ],
+)
+def test_an_answer_that_does_not_fit_is_refused(text: str, answers: list[str], cause: str) -> None:
+    reading = read(text, *answers)
+    assert cause in reading.problems[0]
+    assert reading.question is None
+
+
+def test_only_recipients_and_memos_are_words_in_use() -> None:
+    assert read("Empfänger;Betrag;Größe;Memo\nZoë;1;groß;crêpes\nPaßwort").words == ("Zoë", "crêpes")
 
 
 @pytest.mark.parametrize("text", ["Omar,1", "Name,Amount\nOmar,1"])
@@ -310,8 +356,6 @@ def test_a_remark_in_the_heading_is_not_a_unit(title: str) -> None:
         "Date,Name,Amount\n1 May,Omar,12\n2 May,Ines,7.5\nTotal,2,19.50",
         "Name,Amount\nOmar,12\nInes,7.5\n,\nGrand Total:,=SUM(B2:B3)",
         "Name,Amount\nOmar,1200\nInes,7.5\nTOTAL,1,207.50",
-        "Name,Amount\nOmar,12\nInes,7.5\nTotal for May,19.5",
-        "Name,Amount\nOmar,12\nInes,7.5\n,19.5",
         "Amount,Name\n12,Omar\nTotal,12",
         "Name;Betrag\nOmar;12\nInes;7,5\nSumme;19,50 €",
         "宛先\t金額\nOmar\t12\n合計\t12",
@@ -350,7 +394,9 @@ def test_a_recipient_called_total_is_paid(monkeypatch: pytest.MonkeyPatch) -> No
         ("Waffle (token),1", ["Waffle (token)"]),
         ("Omar,1\nInes,2\nWaffle (token);2;rooms 3,5", ["Omar", "Ines", "Waffle (token)"]),
         ("Amount,Payee\n1,Waffle (token)", ["Waffle (token)"]),
-        ("Name,Wallet,Amount\nThe shop,Waffle (token),1", ["Waffle (token)"]),
+        ("Name,Wallet,Amount\nThe shop,Waffle (token),1", "could both be the recipients"),
+        ("Account,Payee,Amount\nChecking,Waffle (token),1", ["Waffle (token)"]),
+        (f"Name,Address,Amount\nWaffle (token),{encode_address(NAMES['Omar'])},1", ["Omar"]),
         ("Waffle (token)\nRecipient,Amount\nOmar,1", ["Omar"]),
         ("Waffle (token)\nRecipient,Amount\nWaffle (token),1", ["Waffle (token)"]),
         ("Waffle (token),Amount\nOmar,1", ["Omar"]),
@@ -358,7 +404,7 @@ def test_a_recipient_called_total_is_paid(monkeypatch: pytest.MonkeyPatch) -> No
         ("Waffle (token)\nRecipient,Amount\nOmr,1", "line 3: There is no recipient"),
         ("Waffle (token),1\nRecipient,Amount\nOmar,1", "line 1: it looks like a payment"),
         ("Account,Member,Amount\nWaffle (token),Omar,1", "could both be the recipients"),
-        ("To,Contact,Amount\nOmar,Waffle (token),1", "could both be the recipients"),
+        ("To,Contact,Amount\nOmar,Waffle (token),1", "line 2: this could pay Omar or the contract"),
         ("Name,Address,Amount\nOmar,Waffle (token),1", "line 2: this could pay Omar or the contract"),
         ("Name,Address,Amount\nWaffle (token),Waffle (token),1", ["Waffle (token)"]),
         ("Name,Address,Amount\nOmar,,1", ["Omar"]),

@@ -137,7 +137,7 @@ async def test_a_refusal_offers_the_name_under_which_a_bundled_contract_is_liste
             "Name,Address,Amount\nSyrup,Waffle (token),1",
             "line 2: this could pay Syrup or the contract “Waffle (token)”",
         ),
-        ("Name,Amount,Wallet\nSyrup,1,Waffle (token)", "line 1: “Name” and “Wallet” could both be the recipients"),
+        ("Name,Amount,Wallet\nSyrup,1,Waffle (token)", "line 2: this could pay Syrup or the contract"),
     ],
 )
 async def test_a_list_with_a_contract_beside_another_recipient_is_refused(
