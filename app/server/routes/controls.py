@@ -1,16 +1,19 @@
 """Routes with which the teacher keeps order: who joins under which name, codes, bans, and messages."""
 
 import asyncio
+from collections.abc import Sequence
 from itertools import islice
 from typing import Annotated, Final
 from urllib.parse import urlencode
 
 from fastapi import Body, Path
+from fastapi.responses import JSONResponse
 from pydantic import Base64Bytes, BaseModel, Field
 from starlette.requests import HTTPConnection
 
 from app.base.formatting import format_coins
 from app.base.storage.errors import StorageError
+from app.base.storage.list_encoding import ListText
 from app.base.storage.list_table import parse_table
 from app.course.homework.class_list import find_students
 from app.run.address_holders import Holders
@@ -20,8 +23,8 @@ from app.server.classroom.controls import MAX_CLASS_NAME, Naming, SavedClass, ti
 from app.server.classroom.lifecycle import set_ended
 from app.server.classroom.naming import MAX_WAITING, fit_names
 from app.server.classroom.room import Classroom
-from app.server.errors import Refusal
-from app.server.routes.base import build_router
+from app.server.errors import Problem, Refusal
+from app.server.routes.base import build_router, fill
 from app.server.routes.classroom import Own, Room, Short, TargetId, check_student, draw_code, get_url
 from app.web.payments import is_payout
 from chain.ledger.actions import Transfer
@@ -67,6 +70,21 @@ class SlipModel(BaseModel):
     name: str
     code: str
     picture: str = Field(description="QR code of a link with both, as a data URI.")
+
+
+class EncodingModel(BaseModel):
+    """An encoding in which a class list can be read."""
+
+    encoding: str = Field(examples=["windows-1252"])
+    title: str = Field(examples=["Western European"])
+    examples: str = Field(description="A few names as this encoding reads them.")
+
+
+class ListProblem(Problem):
+    """Why a class list was refused."""
+
+    guess: str = Field(default="", description="The likeliest `encoding`, if one has to be chosen.")
+    choices: list[EncodingModel] = []
 
 
 def _describe(room: Classroom) -> ControlsModel:
@@ -120,16 +138,34 @@ async def set_controls(
     return _describe(room)
 
 
-@controls.put("/list", dependencies=is_teacher)
+def _ask_for_encoding(source: ListText, file_name: str, names: Sequence[str]) -> JSONResponse:
+    """Refuse a list whose names depend on a guess, and offer the encodings."""
+    problem = ListProblem(
+        status=422,
+        rule="",
+        detail=f"{source.describe_guess(file_name, names)} Choose the encoding that spells the names correctly.",
+        field="encoding",
+        guess=source.encoding,
+        choices=[fill(EncodingModel, choice) for choice in source.list_choices(names)],
+    )
+    return JSONResponse(problem.model_dump(), problem.status)
+
+
+@controls.put("/list", dependencies=is_teacher, response_model=list[str], responses={422: {"model": ListProblem}})
 async def set_class_list(
-    room: Room, name: Annotated[str, Body(min_length=1, max_length=255)], content: Annotated[Base64Bytes, Body()]
-) -> list[str]:
+    room: Room,
+    name: Annotated[str, Body(min_length=1, max_length=255)],
+    content: Annotated[Base64Bytes, Body()],
+    encoding: Annotated[str, Body(max_length=40, description="Needed if a name's letters are uncertain.")] = "",
+) -> list[str] | JSONResponse:
     """Let students pick their names from a file, of which only the names are kept. Return notes on how it was read."""
     settings = room.controls
     try:
-        found = await asyncio.to_thread(lambda: find_students(parse_table(content, name), name))
+        found = await asyncio.to_thread(lambda: find_students(parse_table(content, name, encoding), name))
     except StorageError as error:
         raise Refusal("content", f"{error}.") from None
+    if found.uncertain:
+        return _ask_for_encoding(found.table.source, name, found.uncertain)
     settings.class_list, notes = fit_names(found.students, room.host.world.setup.rules_version)
     settings.naming = "listed"
     await room.host.store()

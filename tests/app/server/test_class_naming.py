@@ -12,6 +12,7 @@ import pytest_asyncio
 from confusable_homoglyphs.confusables import confusables_data
 from playwright.async_api import expect
 
+from app.base.storage.list_encoding import guess_encoding
 from app.server.classroom.names import are_confusable, check_scripts, tidy_name
 from app.server.classroom.naming import ANIMALS, MAX_LISTED, MAX_WAITING, WaitingRoom, fit_names
 from chain.errors import CommandRefused
@@ -123,6 +124,35 @@ async def test_whoever_took_a_listed_name_loses_its_code_on_removal(room: SmallC
     await room.do("teacher", "DELETE", f"/class/participants/{room.nodes['Zoë Müller']}")
     await room.join("Zoë Müller")
     assert "wrong" in await refuse_join(room, "Zoë Müller", code=code, device="impostor")
+
+
+async def test_a_list_with_uncertain_letters_waits_for_its_encoding(room: SmallClass) -> None:
+    def build_body(text: str) -> dict[str, str]:
+        return {"name": "9b.csv", "content": b64encode(text.encode("mac-roman")).decode()}
+
+    await room.do("teacher", "PUT", "/class/list", **build_body("Name;Größe\nAna Ruiz;1\nBen Ek;2"))
+    body = build_body("Name;ID\nRenée Clark;1\nBen Ek;2")
+    problem = (await room.send("teacher", "PUT", "/class/list", **body)).json()
+    examples = {choice["encoding"]: choice["examples"] for choice in problem["choices"]}
+    assert (problem["field"], examples["mac-roman"]) == ("encoding", "“Renée Clark”")
+    assert examples[problem["guess"]] in problem["detail"]
+    assert "encoding must be" in await room.refuse("teacher", "PUT", "/class/list", **body, encoding="western")
+    assert room.classroom.controls.class_list == ["Ana Ruiz", "Ben Ek"]
+    await room.do("teacher", "PUT", "/class/list", **body, encoding="mac-roman")
+    assert room.classroom.controls.class_list == ["Renée Clark", "Ben Ek"]
+
+
+async def test_the_teachers_page_asks_for_the_encoding(serve, desktop) -> None:
+    await desktop.goto(serve("--class").teacher)
+    await desktop.get_by_label("How students are named").select_option("listed")
+    file = {"name": "9b.csv", "mimeType": "text/csv", "buffer": "Name;ID\nRenée Clark;1\nBen Ek;2".encode("mac-roman")}
+    await desktop.get_by_label("Class list (CSV").set_input_files(file)
+    await expect(desktop.get_by_label("Encoding")).to_have_value(guess_encoding(file["buffer"]))
+    await expect(desktop.locator("#listed")).to_have_count(0)
+    await desktop.get_by_label("Encoding").select_option(label="Western, DOS: “RenÄe Clark”")
+    await desktop.get_by_role("button", name="Use this list").click()
+    await expect(desktop.locator("#listed")).to_contain_text("RenÄe Clark · Ben Ek")
+    await expect(desktop.get_by_label("Encoding")).to_have_count(0)
 
 
 async def test_phones_join_in_each_way(serve, open_page, desktop) -> None:

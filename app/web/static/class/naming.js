@@ -1,6 +1,6 @@
 // How newcomers get their names: typed, approved by the teacher, generated, or picked from the class list.
 import { h, plural } from "../components/dom.js";
-import { Field, Notice } from "../components/form.js";
+import { Field, Form, Notice } from "../components/form.js";
 import { act, request } from "./api.js";
 import { listPlaces } from "./places.js";
 import { Action } from "./sections.js";
@@ -18,18 +18,46 @@ const NAMINGS = [
   ["listed", "Students pick from my class list"],
 ];
 
-async function sendList(file) {
+async function sendList(list) {
+  try {
+    store.update({ listNotes: await request("PUT", "/class/list", list), uncertainList: null });
+  } catch (error) {
+    if (!error.guess) throw error;
+    store.update({ uncertainList: { ...list, encoding: error.guess, detail: error.detail, choices: error.choices } });
+  }
+}
+
+async function sendFile(file) {
+  store.update({ uncertainList: null });
   if (file.size > 1000 * MAX_LIST_KB) throw new Error(`${file.name} is larger than ${MAX_LIST_KB} kB. Remove columns.`);
   const bytes = new Uint8Array(await file.arrayBuffer()); // the server detects their encoding
   const content = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
-  store.update({ listNotes: await request("PUT", "/class/list", { name: file.name, content }) });
+  await sendList({ name: file.name, content });
+}
+
+/** @param {State} state */
+function EncodingQuestion(state) {
+  const list = state.uncertainList;
+  if (!list) return null;
+  const { name, content, encoding } = list;
+  const options = list.choices.map((choice) => [choice.encoding, `${choice.title}: ${choice.examples}`]);
+  const onchange = ({ target }) => store.update({ uncertainList: { ...list, encoding: target.value } });
+  return Form({
+    id: "list-encoding",
+    key: "encoding",
+    feedback: state,
+    lead: h("p", { role: "alert" }, list.detail),
+    fields: [{ name: "encoding", label: "Encoding", value: encoding, options, onchange }],
+    button: "Use this list",
+    onSubmit: () => act("list-encoding", () => sendList({ name, content, encoding })),
+  });
 }
 
 /** @param {State} state */
 function ClassList(state) {
   const names = state.seen.controls.class_list;
   const onchange = async ({ target }) => {
-    if (target.files.length) await act("class-list", () => sendList(target.files[0]));
+    if (target.files.length) await act("class-list", () => sendFile(target.files[0]));
     target.value = ""; // so that the same file can be chosen again
   };
   const found = h(
@@ -39,6 +67,7 @@ function ClassList(state) {
     h("p", null, names.join(" · ")),
     state.listNotes.map((note) => h("p", { class: "weak" }, note)),
   );
+  const missing = !state.uncertainList && h("p", { class: "locked" }, "Nobody new can join until you choose a file.");
   return [
     h(
       "label",
@@ -47,7 +76,8 @@ function ClassList(state) {
       h("input", { type: "file", accept: ".csv,.tsv,.txt", onchange }),
     ),
     Notice(state, "class-list"),
-    names.length ? found : h("p", { class: "locked" }, "Nobody new can join until you choose a file."),
+    EncodingQuestion(state),
+    names.length ? found : missing,
   ];
 }
 
@@ -56,6 +86,7 @@ export function NamingChoice(state) {
   const value = state.seen.controls.naming;
   const onchange = ({ target }) => {
     const naming = target.value;
+    store.update({ uncertainList: null });
     act("naming", () => request("PATCH", "/class/controls", { naming }));
   };
   return [

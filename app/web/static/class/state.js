@@ -36,6 +36,11 @@ export const store = createStore({
   slips: null,
   /** @type {string[]} How the class list was read. */
   listNotes: [],
+  /**
+   * A class list that waits for its encoding.
+   * @type {{name: string, content: string, encoding: string, detail: string, choices: any[]} | null}
+   */
+  uncertainList: null,
   /** Whether the server has refused the token. */
   isOut: false,
   /** @type {any} The server's latest answer for this role. */
