@@ -195,6 +195,7 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
         parse = partial(parse_payments, text, lambda name: recipients.read(name, "f3")[0], app.ledger)
         answers: list[int] = []
         while (reading := parse(recipients.read_holder, answers)).question:
+            dialog.form.show_message("")  # it waits for the user, not for work
             answers.append(await _ask_column(app, reading.question))
         if reading.problems or not reading.payments:
             if reading.bad_line:

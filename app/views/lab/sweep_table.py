@@ -29,8 +29,8 @@ def read_source(path: Path, encoding: str) -> ListText:
     """
     with explain_errors(path, "cannot be read: %s"):
         content = path.read_bytes() if path.exists() else b""
-    guess = guess_encoding(content)
-    if not (guess and is_unicode(guess)):
+    guess = guess_encoding(content) or "utf-8"  # a power cut may have left NULs in what the sweep wrote
+    if not is_unicode(guess):
         return decode_list(content, str(path), encoding, RESTORE)
     text = content.decode(guess, "replace")  # half a row may end in half a letter
     return ListText(content, text, guess, is_guess=True, remedy=RESTORE)

@@ -1,12 +1,14 @@
 """The question of which column of a list to use, and its answers."""
 
 from collections.abc import Sequence
-from typing import Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
 from app.base.storage.texts import fold_heading
 from app.base.text import clean
 from chain.errors import ChainroomError
 
+MAX_NAMED: Final = 4
+"""More columns are only counted in a sentence."""
 Subject = Literal["amounts", "recipients"]
 Answer = str | int
 """A column that the user has chosen: its title or number as typed, or its position from 0."""
@@ -41,8 +43,14 @@ class ColumnQuestion(UnclearHeading):
         self.title = f"Which column has the {subject}?"
         self.choices = sorted({column.position: column for column in columns}.values())
         *others, last = (column.name for column in self.choices)
-        claim = f"{', '.join(others)} and {last} could {'all' if others[1:] else 'both'} be the {subject}."
-        super().__init__(claim if others else f"{last} could be the {subject}, or something else.")
+        if not others:
+            super().__init__(f"{last} could be the {subject}, or something else.")
+        elif len(others) < MAX_NAMED:
+            super().__init__(
+                f"{', '.join(others)} and {last} could {'all' if others[1:] else 'both'} be the {subject}."
+            )
+        else:
+            super().__init__(f"{len(self.choices)} columns could be the {subject}.")
 
 
 def read_answer(answer: Answer, columns: Sequence[Column]) -> int:

@@ -58,7 +58,7 @@ class Heading:
             if position not in recipients:
                 raise UnclearHeading(f"{self._columns[position].name} has no amounts. Choose another column.")
             recipients = [position]
-        recipients.sort(key=lambda position: self._columns[position].cells.count(""))
+        recipients.sort(key=lambda position: (position not in self._named, self._columns[position].cells.count("")))
         recipient = self._choose("recipients", recipients, lambda cell: self._resolve(cell) or cell)
         memos = (position for position in self._memos if position not in (amount, recipient))
         return PaymentColumns(recipient, amount, next(memos, None))

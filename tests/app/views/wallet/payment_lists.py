@@ -210,6 +210,8 @@ LISTS: dict[str, Paid | Refused] = {
     "Name,Unit price,Total\nBakery,1,2": Refused(1, "could both be the amounts"),
     "Name,Total hours,Pay\nOmar,10,120": Refused(1, "“Total hours” and “Pay” could both be the amounts"),
     "Name,Total,Paid,Due\nOmar,50,20,30": Refused(1, "“Total”, “Paid” and “Due” could all be the amounts"),
+    "Name;A;B;C;D\nOmar;1;2;3;4": Refused(1, "“C” and “D” could all be the amounts"),
+    "Name;A;B;C;D;E\nOmar;1;2;3;4;5": Refused(1, "5 columns could be the amounts"),
     "Name,Amount paid,Due\nOmar,20,30": Refused(1, "could both be the amounts"),
     "Pay,Name,Total\n20,Omar,95\n10,Ines,80": Refused(1, "could both be the amounts"),
     "Name;Total;Date;\nOmar;5;;7": Refused(1, "“Total” and column 4 could both be the amounts"),
@@ -222,6 +224,7 @@ LISTS: dict[str, Paid | Refused] = {
     # An account beside other names
     "Date,Account,Counterparty,Amount\n2026-03-02,Savings,Nobody,12.5": Refused(1, "could both be the recipients"),
     f"Account,Member,Amount\n{SAVINGS},Omar,2": Refused(1, "could both be the recipients"),
+    "Account,Amount,Manager\n,2,Omar": Refused(1, "could both be the recipients"),
     "Account;Currency;Item;Amount\nSavings;CR;rent;2": Paid(["Savings 2"]),
     f"Payee,Account,Amount\nThe shop,{BAKERY},2": Paid(["Bakery 2"]),
     # Amounts that may be something else
