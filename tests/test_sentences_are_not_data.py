@@ -101,6 +101,26 @@ def test_no_maker_of_figures_reads_a_label():
     assert sorted(readings) == sorted(LABELS_OF_AUTHORS)
 
 
+def list_compared_sentences(sources):
+    """Return the comparisons with a constant that is a sentence, in whichever of the sources it is defined."""
+    nodes = [node for source in sources for node in ast.walk(ast.parse(source))]
+    sentences = {ast.unparse(node.target) for node in nodes if isinstance(node, ast.AnnAssign) and is_long(node.value)}
+    comparisons = (node for node in nodes if isinstance(node, ast.Compare))
+    return [
+        ast.unparse(node) for node in comparisons if sentences & {*map(ast.unparse, (node.left, *node.comparators))}
+    ]
+
+
+def is_long(node):
+    return is_prose(node) and len(node.value.split()) > 5
+
+
+def test_grading_compares_no_named_sentence():
+    assert list_compared_sentences(['LATE: Final = "it came after the last day"', "reason == LATE"])
+    paths = [*(ROOT / "app/course/homework").glob("*.py"), *(ROOT / "app/web").glob("desk*.py")]
+    assert list_compared_sentences(path.read_text("utf-8") for path in paths) == []
+
+
 def test_no_javascript_reads_a_sentence():
     scripts = (ROOT / "app/web/static").rglob("*.js")
     assert [path.name for path in scripts if JAVASCRIPT.search(path.read_text("utf-8"))] == []

@@ -8,7 +8,6 @@ from typing import Any
 import click
 
 from app.cli.base import (
-    USE_ENCODING,
     ascii_option,
     encoding_option,
     force_option,
@@ -158,22 +157,24 @@ def check_lesson(file: str, seeds: int, lists_outcomes: bool) -> None:
 
 @lesson.command("draft", short_help="Draft a lesson from a saved run with bookmarks.")
 @click.argument("save", shell_complete=offer("save"))
-def draft_lesson(save: str) -> None:
+@click.option("--with-notes", is_flag=True, help="Include your speaker notes, which students can then read.")
+def draft_lesson(save: str, with_notes: bool) -> None:
     """Draft a lesson from SAVE, a run with a bookmark at the start of each step."""
     from app.base.storage.atomic import SHARED_MODE, make_directory, write_new
     from app.base.storage.installation import name_command
     from app.cli.run import reopen
     from app.course.catalogue import get_own
     from app.course.draft import write_draft
-    from app.timeline.slides import describe_notes
+    from app.timeline.slides import describe_notes, name_notes
 
     path = get_own() / f"{Path(save).stem}-draft.toml"
     replay = reopen(save)
-    text = write_draft(replay, Path(save).stem)
+    text = write_draft(replay, Path(save).stem, with_notes=with_notes)
     make_directory(path.parent)
     write_new(path, text.encode(), mode=SHARED_MODE)
-    if warning := describe_notes(replay.document.bookmarks):
-        note(warning)
+    if notes := name_notes(replay.document.bookmarks):
+        left_out = f"Left out: {notes}. For a draft with notes, delete this one, and draft again with --with-notes."
+        note(describe_notes(replay.document.bookmarks) if with_notes else left_out)
     note(f"Written to {path}. To play it, run: {name_command('lesson', 'start', path.stem)}")
 
 
@@ -201,65 +202,20 @@ def draft_lesson(save: str) -> None:
     metavar="TIME",
     help='When an exam\'s results open, such as "2030-06-28 14:00" [default: the saved time, or in a week].',
 )
-@click.option("--yes", is_flag=True, help="Accept the lines of the class list that are left out or cut on a guess.")
+@click.option("--yes", is_flag=True, help="Accept the reading of a class list with doubtful lines or headings.")
 @encoding_option
 @force_option
 @json_option
-def assign_lesson(
-    names: tuple[str, ...],
-    students: Path | None,
-    site: str | None,
-    target: Path | None,
-    code: str,
-    is_resit: bool,
-    closes: str,
-    yes: bool,
-    encoding: str,
-    force: bool,
-    as_json: bool,
-) -> None:
+def assign_lesson(**options: Any) -> None:
     """Print each student's link or command for the lessons NAMES. For a single lesson, also print their seed.
 
     Lessons are assigned in the order given. A name can also be unit-NAME, exam-NAME or short-path (see "lesson list
     --units"). The assignment's code is saved, so the same lessons get the same links until you ask for a resit.
+    Once an exam's results are open, you have to choose between --resit and --code.
     """
-    from app.base.storage.atomic import STANDARD_STREAM
-    from app.cli.lesson_assign import (
-        Handout,
-        choose_code,
-        confirm_namesakes,
-        confirm_reading,
-        note_results,
-        recall_codes,
-        remember_code,
-        write_list,
-    )
-    from app.course.homework.class_list import read_class_list
-    from app.course.homework.gradebook import add_links
-    from app.course.sets import build_set
+    from app.cli.lesson_assign import assign
 
-    if students is None and target is not None:
-        raise click.UsageError("--csv writes the class list with the links, so it needs --class FILE")
-    chosen = build_set(names)
-    known = read_class_list(students, encoding, USE_ENCODING) if students else None
-    saved = recall_codes()
-    kept = choose_code(chosen, code, is_resit, closes, saved)
-    is_reprint = any(kept.code == other.code and not other.is_for_package for other in saved)
-    if known and not (yes or is_reprint):
-        confirm_reading(known)
-    if known:
-        confirm_namesakes(known)
-    handout = Handout(names, chosen, kept.code, site)
-    rows = handout.list_rows(known)
-    if known and target is not None:
-        key = "link" if handout.address else "command"
-        write_list(target, add_links(known, key.title(), {row["student"]: row[key] for row in rows}), force)
-    remember_code(kept)
-    if str(target) != STANDARD_STREAM:
-        handout.show(rows, known, as_json=as_json)
-    elif known and known.table.source.is_legacy:
-        note(known.notes[0])
-    note_results(chosen, kept, handout.address)
+    assign(**options)
 
 
 @lesson.command("scorm", short_help="Write a SCORM package of lessons for a learning platform.")
@@ -338,7 +294,7 @@ def write_scorm(
 @click.option(
     "--points",
     type=click.FloatRange(0, 10**6, min_open=True),
-    help="Maximum mark [default: the maximum in the list, or 100].",
+    help="Maximum mark [default: the one in the list; for a new column, 100].",
 )
 @click.option(
     "--budget",
@@ -353,7 +309,8 @@ def grade_homework(**options: Any) -> None:
     """Replay the saved homework in FILES, folders or zip files, and show who has reached the goals.
 
     With --class, also write a copy of that list with the marks, which Moodle and Canvas can import. Of a gradebook's
-    export, it has only the marks that were given. If the column, its maximum or the set is unclear, nothing is written.
+    export, it has only the marks that were given. If the column, its maximum or the set is unclear, you are asked. In a
+    script, nothing is written.
 
     Earlier results under the default names are moved aside if they differ. A file named by an option needs --force.
     """

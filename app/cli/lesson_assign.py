@@ -16,19 +16,60 @@ from app.base.storage.errors import StorageError
 from app.base.storage.installation import name_program
 from app.base.storage.paths import get_site
 from app.cli.base import note, open_saves, print_json, print_table
+from app.cli.lesson_questions import ask_for_resit, read_certain_list
+from app.cli.list_questions import can_ask
 from app.course.exam_lock import CLOCK, describe_opening, find_opening_s, is_locked, make_timed_code
 from app.course.history import read_attempts
 from app.course.homework.assignment import choose_seed, parse_code
 from app.course.homework.class_list import ClassList
 from app.course.homework.codes import NO_CODE, KeptCode, find_kept, keep_code, list_names, make_code, read_codes
+from app.course.homework.gradebook import add_links
 from app.course.homework.links import parse_site, write_desk_target, write_set_link
 from app.course.homework.members import describe_namesakes
-from app.course.sets import LessonSet
+from app.course.homework.shell_words import quote_word
+from app.course.sets import LessonSet, build_set
 from app.course.students import Student, read_student
 from app.run.destroying import Request, write_file
 from chain.errors import InvalidInput
 
 DEFAULT_WAIT: Final = timedelta(weeks=1)
+
+
+def assign(
+    *,
+    names: tuple[str, ...],
+    students: Path | None,
+    site: str | None,
+    target: Path | None,
+    code: str,
+    is_resit: bool,
+    closes: str,
+    yes: bool,
+    encoding: str,
+    force: bool,
+    as_json: bool,
+) -> None:
+    """Print or write the links of an assignment, and keep its code."""
+    if students is None and target is not None:
+        raise click.UsageError("--csv writes the class list with the links, so it needs --class FILE")
+    chosen = build_set(names)
+    known = read_certain_list(students, encoding) if students else None
+    kept = choose_code(chosen, code, is_resit, closes)
+    if known and not yes:
+        confirm_reading(known)
+    if known:
+        confirm_namesakes(known)
+    handout = Handout(names, chosen, kept.code, site)
+    rows = handout.list_rows(known)
+    if known and target is not None:
+        key = "link" if handout.address else "command"
+        write_list(target, add_links(known, key.title(), {row["student"]: row[key] for row in rows}), force)
+    remember_code(kept)
+    if str(target) != STANDARD_STREAM:
+        handout.show(rows, known, as_json=as_json)
+    elif known and known.table.source.is_legacy:
+        note(known.notes[0])
+    note_results(chosen, kept, handout.address)
 
 
 def ask_for_name(code: str) -> str:
@@ -54,7 +95,7 @@ def confirm_namesakes(known: ClassList) -> None:
     """Ask before namesakes are told apart by their order alone. A script is only warned."""
     if doubt := describe_namesakes(known.members):
         note(f"{doubt}. Add an “ID” column or their email addresses. If you don't, keep them in the same order.")
-        if sys.stdin.isatty() and sys.stderr.isatty():
+        if can_ask():
             click.confirm("Number them in the order of the list?", abort=True, err=True)
 
 
@@ -66,25 +107,29 @@ def confirm_reading(known: ClassList) -> None:
         note(doubt)
     question = f"Make links for {plural(len(known.students), 'student')}, with the list read like this?"
     advice = "No links were made. Correct the class list, or add --yes to accept this reading."
-    if not (sys.stdin.isatty() and sys.stderr.isatty() and click.confirm(question, err=True)):
+    if not (can_ask() and click.confirm(question, err=True)):
         raise click.ClickException(advice)
 
 
 def choose_package_code(chosen: LessonSet, typed: str, is_resit: bool) -> KeptCode:
     """Return the code of a SCORM package. A new one has no time. Raises ChainroomError."""
-    known = _find_asked_code(chosen, typed, is_resit, recall_codes())
+    packages_last = sorted(recall_codes(), key=lambda kept: kept.is_for_package)
+    known = _find_asked_code(chosen, typed, is_resit, packages_last)
     return known or KeptCode(list_names(chosen), make_code(), is_for_package=True)
 
 
-def choose_code(chosen: LessonSet, typed: str, is_resit: bool, closes: str, saved: Sequence[KeptCode]) -> KeptCode:
+def choose_code(chosen: LessonSet, typed: str, is_resit: bool, closes: str) -> KeptCode:
     """Return the code of the links that the options ask for. Raises ChainroomError."""
-    known = _find_asked_code(chosen, typed, is_resit, saved)
+    known = _find_asked_code(chosen, typed, is_resit, recall_codes())
     opens_s = _parse_time(closes) if closes else None
     if not chosen.has_tasks:
         if closes:
             raise click.ClickException("Only the exams of the course have results that open later. Leave out --closes.")
         return KeptCode(list_names(chosen), known.code if known else make_code())
-    if known is None or (known.is_for_package and not typed):
+    if known and not typed and not is_locked(known.code):
+        needs_new = known.is_for_package or ask_for_resit(known.code)
+        known = None if needs_new else known
+    if known is None:
         in_a_week_s = int(CLOCK.read_s() + DEFAULT_WAIT.total_seconds()) // 60 * 60
         return KeptCode(list_names(chosen), *make_timed_code(in_a_week_s if opens_s is None else opens_s))
     if opens_s not in (None, find_opening_s(known.code)):
@@ -135,7 +180,8 @@ def recall_codes() -> list[KeptCode]:
 def remember_code(kept: KeptCode) -> None:
     """Keep the code of an assignment, or else say how to do without."""
     try:
-        keep_code(kept)
+        for old in keep_code(kept):
+            note(f"This replaces the saved code {old.code}. To grade work that has it, use --code {old.code}")
     except StorageError as error:
         note(f"The code could not be saved. {error.describe()}")
         advice = _advise_option(f"--code {kept.code}", "--resit" if _is_given("is_resit") else "")
@@ -177,7 +223,7 @@ class Handout:
     """The links and commands of an assignment."""
 
     def __init__(self, names: Sequence[str], chosen: LessonSet, code: str, site: str | None) -> None:
-        self._arguments = " ".join(name if re.fullmatch(r"[\w./-]+", name) else f'"{name}"' for name in names)
+        self._arguments = " ".join(map(quote_word, names))
         self._chosen = chosen
         self._site = site
         self.code = code

@@ -1,6 +1,5 @@
 """What ``chainroom lesson grade`` does, prints and writes."""
 
-import sys
 from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from functools import partial
@@ -14,31 +13,32 @@ from click.core import ParameterSource
 
 from app.base.storage.atomic import STANDARD_STREAM
 from app.base.storage.errors import StorageError
-from app.cli.base import USE_ENCODING, note, print_table, print_text, show_progress
+from app.cli.base import note, print_table, print_text, show_progress
 from app.cli.lesson_assign import recall_codes
+from app.cli.lesson_questions import ask_about_marks, read_certain_list
 from app.cli.lesson_results import Output, check_outputs, list_further_files, write_outputs
-from app.course.catalogue import SUFFIX, find_lesson
+from app.cli.list_questions import can_ask
 from app.course.homework.assignment import parse_code
-from app.course.homework.class_list import ClassList, read_class_list
+from app.course.homework.class_list import ClassList
 from app.course.homework.class_results import Decisions
-from app.course.homework.codes import find_code, list_codes_by_lesson
-from app.course.homework.gradebook import MarkedList, add_marks, has_one_column, name_marks_file
+from app.course.homework.codes import list_codes_by_lesson, list_present
+from app.course.homework.gradebook import MarkedList, Target, name_marks_file
 from app.course.homework.grading import HomeworkGrade, grade_submission
+from app.course.homework.marking import Marking
 from app.course.homework.questions import OpenQuestion
 from app.course.homework.report import (
     GRADE_COLUMNS,
     SET_COLUMNS,
     ClassReport,
-    build_report,
     check_submissions,
     list_rows,
     write_choices,
     write_grades,
 )
 from app.course.homework.roster import Roster
+from app.course.homework.shell_words import drop_shell_signs, quote_text, quote_word
 from app.course.homework.submissions import Submission, find_submissions, name_files
-from app.course.homework.whole_set import Assigned, recall_set
-from app.course.sets import LessonSet, build_set
+from app.course.homework.whole_set import parse_set, write_set
 from app.views.lab.batches import iter_results
 from chain.errors import InvalidInput
 from chain.work import UNLIMITED
@@ -67,7 +67,7 @@ def grade(
         raise click.UsageError("--marks, --column and --points need the class list. Add --class FILE")
     if shows_choices and STANDARD_STREAM in (str(target), str(marks)):
         raise click.UsageError("--misconceptions prints a table, so --csv and --marks need files")
-    chosen = build_set([name.strip() for name in assigned.split(",")]) if assigned else None
+    chosen = parse_set(assigned) if assigned else None
     is_asked = click.get_current_context().get_parameter_source("target") is ParameterSource.COMMANDLINE
     table_output = Output(target, "--csv FILE", is_named=is_asked) if str(marks) != STANDARD_STREAM else None
     choices_output = (
@@ -76,19 +76,23 @@ def grade(
     marks_output = _place_marks(students, marks, target)
     check = partial(check_outputs, given=files, class_list=students, force=force)
     check([*filter(None, (table_output, choices_output, marks_output))])
-    known = read_class_list(students, encoding, USE_ENCODING) if students else None
+    known = read_certain_list(students, encoding) if students else None
     for text in known.notes if known else ():
         note(text)
-    decided = read_decisions(codes, matches, known, chosen)
+    named = {parse_code(code).partition("-")[0] for code in codes} - {""}
+    saved = list_present(recall_codes())
+    owners = _read_matches(matches, known)
     submissions, graded = grade_files(files, budgets)
-    try:
-        if known and marks_output and chosen is None and has_one_column(known, column):
-            chosen, decided = _recall_set(graded, decided)
-        report = build_report(submissions, graded, known, chosen, decided)
-        _note_problems(report, decided, budgets)
-        marked = add_marks(known, report.columns, column, points) if known and marks_output else MarkedList([], [])
-    except OpenQuestion as question:
-        raise StorageError(f"{question}. Nothing was written. {_advise(question, points, graded)}") from None
+    marking = Marking(
+        submissions=submissions,
+        graded=graded,
+        class_list=known,
+        chosen=chosen,
+        decisions=Decisions(named, list_codes_by_lesson(saved), owners),
+        target=Target(column, points) if marks_output else None,
+        assignments=saved,
+    )
+    report, marked = _settle(marking, budgets)
     outputs = []
     if table_output:
         outputs.append(table_output._replace(content=write_grades(report).encode("utf-8-sig")))
@@ -132,44 +136,37 @@ def _list_marks_outputs(first: Output, marked: MarkedList) -> list[Output]:
     return [*outputs.values()]
 
 
-def _recall_set(graded: Sequence[HomeworkGrade], decided: Decisions) -> tuple[LessonSet | None, Decisions]:
-    """Return the set that the hand-ins belong to, with the decisions that naming it gives. Raises OpenQuestion."""
-    assignments = [Assigned(kept.lessons, kept.code) for kept in recall_codes()]
-    recalled = recall_set(graded, assignments, find_lesson, decided.codes)
-    if recalled is None:
-        return None, decided
-    chosen, code = recalled
-    note(f"The hand-ins have the code {code}, so they are graded as with --set {_write_set(chosen.names, graded)}")
-    return chosen, decided._replace(codes=decided.codes or {code}, kept={})
+def _settle(marking: Marking, budgets: int) -> tuple[ClassReport, MarkedList]:
+    """Return the results and the marks, once a terminal has answered their questions. Raises ChainroomError."""
+    marked = marking.compute()
+    while can_ask() and (answered := ask_about_marks(marking, marked)):
+        marking = answered
+        marked = marking.compute()
+    if marked.lesson_set and marked.recalled_code:
+        names = quote_word(write_set(marked.lesson_set.names, marking.graded))
+        note(f"The hand-ins have the code {marked.recalled_code}, so they are graded as with --set {names}")
+    _note_problems(marked.report, marking.decisions, budgets)
+    if marked.question:
+        sentences = (str(marked.question), "Nothing was written", *_iter_options(marked.question, marking))
+        raise StorageError(". ".join(sentences))
+    return marked.report, marked.marks
 
 
-def _write_set(names: Sequence[str], graded: Sequence[HomeworkGrade]) -> str:
-    """Return the value of ``--set``. A lesson that was assigned from a file is given as that file."""
-    from_files = {grade.lesson for grade in graded if grade.fingerprint}
-    return ",".join(name + SUFFIX if name in from_files else name for name in names)
-
-
-def _advise(question: OpenQuestion, points: float | None, graded: Sequence[HomeworkGrade]) -> str:
-    """Return the options that settle a question."""
+def _iter_options(question: OpenQuestion, marking: Marking) -> Iterator[str]:
+    """Yield a sentence on each option that answers a question."""
     if "set" in question.subjects:
-        example = _write_set(question.candidates, graded)
-        return f"Add --set with all that you assigned. If that is just what was handed in, add --set {example}"
-    if "column" not in question.subjects:
-        return "Leave out --points, or correct the list" if points else "Add --points with the full mark"
+        example = quote_word(write_set(question.candidates, marking.graded))
+        yield f"Add --set with all that you assigned. If that is just what was handed in, add --set {example}"
+    if "column" in question.subjects:
+        options = " or ".join(f"--column {quote_text(heading)}" for heading in question.candidates)
+        yield f"Add {options}. For a new column, give --column another heading"
     if "points" in question.subjects:
-        return "Add --column with the heading of the grade's column, and --points with the full mark"
-    options = " or ".join(f'--column "{heading}"' for heading in question.candidates)
-    return f"Add {options}. For a new column, give --column another heading"
+        has_points = marking.target and marking.target.points
+        yield "Leave out --points, or correct the list" if has_points else "Add --points with the full mark"
 
 
-def read_decisions(
-    codes: Sequence[str], matches: Sequence[str], class_list: ClassList | None, assigned: LessonSet | None
-) -> Decisions:
-    """Return what the options say, with the codes that this computer keeps. Raises ChainroomError."""
-    named = {parse_code(code).partition("-")[0] for code in codes} - {""}
-    kept = [] if named else recall_codes()
-    if assigned and not named:
-        named = {find_code(kept, assigned)} - {""}
+def _read_matches(matches: Sequence[str], class_list: ClassList | None) -> dict[str, str]:
+    """Return the student for each hand-in that ``--match`` names. Raises InvalidInput."""
     roster = Roster(class_list.members if class_list else ())
     students = {}
     for match in matches:
@@ -178,7 +175,7 @@ def read_decisions(
         if not hand_in or len(found) != 1:
             raise InvalidInput("match", match, "NAME=STUDENT, with the name or ID of one student of the class list")
         students[hand_in] = found[0].label
-    return Decisions(named, {} if assigned else list_codes_by_lesson(kept), students)
+    return students
 
 
 def grade_files(files: tuple[Path, ...], budgets: int) -> tuple[list[Submission], list[HomeworkGrade]]:
@@ -197,17 +194,20 @@ def grade_files(files: tuple[Path, ...], budgets: int) -> tuple[list[Submission]
 
 
 def _note_problems(report: ClassReport, decided: Decisions, budgets: int) -> None:
-    asked = {name for problem in report.problems for name in (problem.hand_in, problem.alias)}
-    for hand_in in decided.matches.keys() - asked:
-        note(f"--match has no effect on {hand_in}, since no hand-in of that name is in doubt")
+    asked = {alias for problem in report.problems for alias in problem.aliases}
+    for hand_in in decided.matches:
+        if drop_shell_signs(hand_in) not in asked:
+            note(f"--match has no effect on {hand_in}, since no hand-in of that name is in doubt")
     for text in (*(problem.text for problem in report.problems), *_iter_advice(report, budgets)):
         note(text)
 
 
 def _iter_advice(report: ClassReport, budgets: int) -> Iterator[str]:
     """Yield the options that do what the desk has buttons for."""
-    if problem := next((problem for problem in report.problems if problem.hand_in), None):
-        yield f'To say whose work it is, add --match "{problem.hand_in}=STUDENT", with a name or ID from the list'
+    undecided_first = sorted(report.problems, key=lambda problem: bool(problem.student))
+    if problem := next((problem for problem in undecided_first if problem.hand_in), None):
+        option = f'--match "{drop_shell_signs(problem.hand_in)}=STUDENT"'
+        yield f"To say whose work it is, add {option}, with a name or ID from the list"
     if problem := next((problem for problem in report.problems if problem.code), None):
         yield f"To mark that sitting instead, add --code {problem.code}"
     if any(grade.may_go_on for grade in report.grades):
@@ -231,7 +231,7 @@ def _grade_all(submissions: Sequence[Submission], budgets: int) -> list[Homework
 
 
 def _ask_to_go_on(names: Sequence[str]) -> bool:
-    if not (sys.stdin.isatty() and sys.stderr.isatty()):
+    if not can_ask():
         return False
     for name in names:
         note(f"{name} needs far more computation than its events account for.")
@@ -245,7 +245,7 @@ def _ask_to_go_on(names: Sequence[str]) -> bool:
 
 def show_grades(report: ClassReport) -> None:
     """Print the table of results."""
-    rows = list_rows(report, has_reasons=False)
+    rows = list_rows(report, is_for_file=False)
     columns = zip((*GRADE_COLUMNS, *SET_COLUMNS), *rows, strict=True)
     shown = [column for column in columns if column[0] in GRADE_COLUMNS or any(column[1:])]
     print_table([*zip(*shown, strict=True)])

@@ -37,7 +37,7 @@ TEXT_LETTERS: Final = 75
 NOTE_LETTERS: Final = 390
 
 
-def write_draft(replay: Replay, name: str) -> str:
+def write_draft(replay: Replay, name: str, *, with_notes: bool) -> str:
     """Return a lesson's file from a replay that has finished, and the name of its save. Raises InvalidInput."""
     run = replay.simulation
     bookmarks = [_clean_bookmark(bookmark) for bookmark in replay.document.bookmarks]
@@ -50,7 +50,8 @@ def write_draft(replay: Replay, name: str) -> str:
         raise InvalidInput("bookmarks", len(bookmarks), allowed, sentence=sentence)
     # A command at a bookmark belongs to the step after it.
     begins = [max(0, bookmark.time_us - 1) for bookmark in bookmarks]
-    notes = [f"{(bookmark.time_us - begins[0]) // MINUTE}m {bookmark.note}" for bookmark in bookmarks if bookmark.note]
+    noted = [bookmark for bookmark in bookmarks if bookmark.note and with_notes]  # the file goes to students
+    notes = [f"{(bookmark.time_us - begins[0]) // MINUTE}m {bookmark.note}" for bookmark in noted]
     head, step = re.split(r"(?=\n\[\[step)", Path(__file__).with_suffix(".txt").read_text(encoding="utf-8"))
     text = head.format(
         title=_quote(_shorten(name[:1].upper() + name[1:].replace("-", " "), TITLE_LETTERS) or "Draft"),

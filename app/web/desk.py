@@ -8,13 +8,13 @@ import os
 import re
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import partial
 from hashlib import sha256
 from itertools import count
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 import msgspec
 
@@ -25,39 +25,33 @@ from app.base.storage.file_names import remove_suffix
 from app.base.storage.texts import read_text
 from app.course.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known
 from app.course.editions import find_present_revision
-from app.course.exam_lock import describe_opening, is_key, is_locked, make_timed_code
+from app.course.exam_lock import describe_opening, find_opening_s, is_key, is_locked, make_timed_code
 from app.course.homework.assignment import parse_code
 from app.course.homework.class_list import ClassList, read_class_list
 from app.course.homework.class_results import Decisions
-from app.course.homework.codes import NO_CODE, make_code
-from app.course.homework.gradebook import MarkedList, add_links, add_marks, has_one_column, name_marks_file
+from app.course.homework.codes import NO_CODE, KeptCode, make_code
+from app.course.homework.columns import parse_points
+from app.course.homework.gradebook import Target, add_links, name_marks_file
 from app.course.homework.grading import HomeworkGrade, begin_grading
 from app.course.homework.links import write_set_link
+from app.course.homework.lock import Lock
+from app.course.homework.marking import Marked, Marking
 from app.course.homework.members import describe_namesakes
 from app.course.homework.own_failure import OwnFailure, explain_failure
-from app.course.homework.questions import OpenQuestion
-from app.course.homework.report import (
-    ClassReport,
-    check_submissions,
-    gather_set,
-    write_choices,
-    write_grades,
-    write_title,
-)
+from app.course.homework.owners import find_owners
+from app.course.homework.report import check_submissions, gather_set, write_choices, write_grades, write_title
 from app.course.homework.submissions import Finder, Submission
-from app.course.homework.whole_set import Assigned, recall_set
 from app.course.lesson import Lesson
 from app.course.sets import LessonSet, build_set, find_groups
 from app.course.students import Student
 from app.course.syllabus import list_exams
 from app.web.desk_answer import open_task
-from app.web.desk_lock import Lock
+from app.web.desk_letters import ask_letters, check_letters, list_encodings
 from app.web.desk_results import describe_report
 from app.web.scorm import build_package
 from chain.errors import ChainroomError, InvalidInput, TooMuchWork, describe_error
 from chain.work import UNLIMITED, Job
 
-MAX_POINTS: Final = 10**6
 TOO_LARGE: Final = "it is too large for a browser. Unpack it, and use the folder"
 SKIPPED: Final = "it was skipped"
 USE_CHOOSER: Final = "choose its encoding below, or save it as UTF-8"
@@ -73,6 +67,8 @@ class Choices(msgspec.Struct, frozen=True, rename="camel"):
     points: str = ""
     code: str = ""
     """Empty until the links are made. The hand-ins then say which code the assignment has."""
+    reused_code: str = ""
+    """A code whose links the teacher wants although its results are open."""
     keys: tuple[str, ...] = ()
     """The teacher's keys that this browser or its address has (app/course/exam_lock.py)."""
     assignments: tuple[tuple[tuple[str, ...], str], ...] = ()
@@ -85,16 +81,6 @@ class Choices(msgspec.Struct, frozen=True, rename="camel"):
     """The student that the teacher has chosen for a hand-in; empty for nobody."""
     opened: int | None = None
     """The submission whose task the teacher is looking at."""
-
-
-class _Marking(NamedTuple):
-    """What the hand-ins are graded as."""
-
-    chosen: LessonSet | None
-    decisions: Decisions
-    note: str = ""
-    question: OpenQuestion | None = None
-    """Why there are results, but no marks for the gradebook."""
 
 
 class Desk:
@@ -118,8 +104,6 @@ class Desk:
         self._share = 0.0
         self._unlimited: set[int] = set()
         """The files that the teacher has chosen to go on with."""
-        self._new_codes: set[str] = set()
-        """The codes that were made here. The links of any other have been sent already."""
         self._failure: OwnFailure | None = None
         """What has ended the grading. The other files alone would give marks that are too low."""
 
@@ -195,14 +179,10 @@ class Desk:
         with self._at_home():
             chosen = self._build_set()
         if chosen is None or not chosen.has_tasks:
-            code = make_code()
-            key = ""
-        elif opens_s is None:
+            return make_code(), ""
+        if opens_s is None:
             raise InvalidInput("time", "", sentence="Choose the date and time at which the results open.")
-        else:
-            code, key = make_timed_code(opens_s)
-        self._new_codes.add(code)
-        return code, key
+        return make_timed_code(opens_s)
 
     def add_hand_in(self, parts: tuple[str, ...], content: bytes | None) -> None:
         """Add a file under the names of its folders and its own. Without content, it was too large to be read."""
@@ -291,69 +271,84 @@ class Desk:
     def _read_list(self) -> ClassList | None:
         return read_class_list(self._list_path, self.choices.encoding, USE_CHOOSER) if self._list_path else None
 
-    def _write_links(self, chosen: LessonSet, class_list: ClassList) -> dict[str, str]:
-        students = {member.label: member.assign(self._read_code()) for member in class_list.members}
-        return {label: write_set_link(self._site, chosen, student.write()) for label, student in students.items()}
-
     def _describe_links(self, chosen: LessonSet, class_list: ClassList | None) -> dict[str, Any]:
         """Return the links, or first the questions about the list."""
         code = self._read_code()
-        is_reprint = code not in ("", NO_CODE, *self._new_codes)
-        if class_list and class_list.doubts and not (is_reprint or self.choices.is_accepted):
+        check_letters(class_list)
+        if class_list and class_list.doubts and not self.choices.is_accepted:
             return {"isInDoubt": True}
         if class_list and not self.choices.is_numbered and (doubt := describe_namesakes(class_list.members)):
             return {"namesakes": to_sentence(doubt)}
         if code in ("", NO_CODE):
             return {}
-        for_all = write_set_link(self._site, chosen, Student("", code).write())
-        return {
+        sitting = {
             "code": code,
-            "classLink": for_all,
-            "links": [*self._write_links(chosen, class_list).items()] if class_list else None,
             "opens": describe_opening(code),
             "isLocked": is_locked(code),
             "hasKey": any(is_key(key, code) for key in self.choices.keys),
         }
+        if chosen.has_tasks and self._has_opened(code) and code != self.choices.reused_code:
+            return sitting | {"hasOpened": True}
+        link = partial(write_set_link, self._site, chosen)
+        members = class_list.members if class_list else ()
+        links = [(member.label, link(member.assign(code).write())) for member in members]
+        return sitting | {"classLink": link(Student("", code).write()), "links": links or None}
+
+    def _has_opened(self, code: str) -> bool:
+        """Return whether the time of a code has passed, or this browser has saved it without one."""
+        is_saved = any(code == saved for _, saved in self.choices.assignments)
+        return not is_locked(code) and (is_saved or find_opening_s(code) is not None)
+
+    def _list_graded(self) -> list[HomeworkGrade]:
+        return [self._graded[index] for index in range(len(self._submissions))]
 
     def _build_lock(self) -> Lock:
-        graded = [self._graded[index] for index in range(len(self._submissions))]
-        return Lock(self._submissions, graded, self.choices.keys)
+        return Lock(self._list_graded(), self.choices.keys)
 
     def find_next_opening_s(self) -> int | None:
         """Return when the desk can next show more results than it does."""
         return None if self.is_grading else self._build_lock().find_next_opening_s()
 
-    def _build_decisions(self) -> Decisions:
-        return Decisions({self._read_code()} - {""}, matches=self.choices.matches)
-
-    def _list_assignments(self) -> list[Assigned]:
+    def _list_assignments(self) -> list[KeptCode]:
         members = {name: group.lessons for name, group in find_groups(find_present_revision()).items()}
         return [
-            Assigned(frozenset(lesson for name in names for lesson in members.get(name, (name,))), code)
+            KeptCode(frozenset(lesson for name in names for lesson in members.get(name, (name,))), code)
             for names, code in self.choices.assignments
         ]
 
-    def _choose_marking(self, chosen: LessonSet | None, class_list: ClassList | None) -> _Marking:
-        """Return what is chosen. If nothing is, and one grade stands for the whole homework, recall its set."""
-        marking = _Marking(chosen, self._build_decisions())
-        if chosen or not class_list or not has_one_column(class_list, self.choices.column.strip()):
-            return marking
-        named = marking.decisions.codes
-        graded = [self._graded[index] for index in range(len(self._submissions))]
-        try:
-            recalled = recall_set(graded, self._list_assignments(), self._find_lesson, named)
-        except OpenQuestion as question:
-            return marking._replace(question=question)
-        if recalled is None:
-            return marking
-        chosen, code = recalled
-        note = f"The hand-ins have the code of “{write_title(chosen)}”, and are marked as that set"
-        return _Marking(chosen, marking.decisions._replace(codes=named or {code}), note)
+    def _read_target(self) -> Target:
+        points = self.choices.points.strip()
+        return Target(self.choices.column.strip(), parse_points(points) if points else None)
 
-    def _build_report(self, marking: _Marking, class_list: ClassList | None) -> ClassReport:
+    def _mark(self, chosen: LessonSet | None, class_list: ClassList | None) -> Marked:
+        """Return the results. They don't wait for a full mark that is half typed."""
         self._check_failure()
         check_submissions(self._submissions)
-        return self._build_lock().build_report(class_list, marking.chosen, marking.decisions)
+        check_letters(class_list)
+        target = Target(self.choices.column.strip())
+        with suppress(InvalidInput):
+            target = self._read_target()
+        return Marking(
+            submissions=self._submissions,
+            graded=self._list_graded(),
+            class_list=class_list,
+            chosen=chosen,
+            decisions=Decisions({self._read_code()} - {""}, matches=self.choices.matches),
+            target=target,
+            assignments=self._list_assignments(),
+            find_lesson=self._find_lesson,
+            keys=self.choices.keys,
+        ).compute()
+
+    def _describe_locked(self, class_list: ClassList | None) -> list[dict[str, Any]]:
+        """Return the time of each locked code, and who has handed in with it."""
+        lock = self._build_lock()
+        members = class_list.members if class_list else ()
+        students: dict[str, set[str]] = {}
+        for grade, _ in find_owners(self._submissions, self._list_graded(), members, self.choices.matches):
+            if lock.hides(grade):
+                students.setdefault(grade.author.code, set()).add(grade.student)
+        return [{"opens": describe_opening(code), "students": sorted(students[code])} for code in sorted(students)]
 
     def _describe_opened(self) -> dict[str, Any] | None:
         index = self.choices.opened
@@ -365,23 +360,17 @@ class Desk:
         assert path is not None
         return {"submission": index, **msgspec.to_builtins(open_task(path))}
 
-    def _add_marks(self, class_list: ClassList, report: ClassReport, marking: _Marking) -> MarkedList:
-        if marking.question:
-            raise marking.question
-        points = self.choices.points.strip().replace(",", ".")
-        if points and not (re.fullmatch(r"[0-9]+(\.[0-9]+)?", points) and 0 < float(points) <= MAX_POINTS):
-            raise InvalidInput("full mark", points, "a number above 0")
-        return add_marks(class_list, report.columns, self.choices.column.strip(), float(points) if points else None)
-
-    def _describe_marks(self, class_list: ClassList, report: ClassReport, marking: _Marking) -> dict[str, Any]:
+    def _describe_marks(self, marked: Marked) -> dict[str, Any]:
         """Return the notes and the files for the gradebook, or first a question."""
-        try:
-            marked = self._add_marks(class_list, report, marking)
-        except OpenQuestion as asked:
+        self._read_target()
+        if asked := marked.question:
             cause = to_sentence(str(asked))
             return {"question": {"cause": cause, "subjects": asked.subjects, "candidates": asked.candidates}}
-        notes = filter(None, (marking.note, *marked.notes)) if marked.files else ()
-        return {"marks": [*map(to_sentence, notes)], "marksFiles": [file.headings[0] for file in marked.files]}
+        files, notes, _ = marked.marks
+        if files and marked.lesson_set and marked.recalled_code:
+            title = write_title(marked.lesson_set)
+            notes = [f"The hand-ins have the code of “{title}”, and are marked as that set", *notes]
+        return {"marks": [*map(to_sentence, notes)], "marksFiles": [file.headings[0] for file in files]}
 
     def build_package(self, code: str) -> tuple[str, bytes]:
         """Return the name and content of a SCORM package. Raises ChainroomError."""
@@ -403,20 +392,25 @@ class Desk:
                 raise MissingFile("wait until all files are graded")
             if kind in ("grades", "misconceptions"):
                 write = write_grades if kind == "grades" else write_choices
-                report = self._build_report(self._choose_marking(chosen, class_list), class_list)
-                return f"{kind}.csv", write(report).encode("utf-8-sig")
+                return f"{kind}.csv", write(self._mark(chosen, class_list).report).encode("utf-8-sig")
             if self._list_path is None or class_list is None:
                 raise MissingFile("this needs the class list")
             name = f"{self._list_path.stem}-{kind}{self._list_path.suffix or '.csv'}"
             if kind == "marks":
-                marking = self._choose_marking(chosen, class_list)
-                files = self._add_marks(class_list, self._build_report(marking, class_list), marking).files
+                self._read_target()
+                marked = self._mark(chosen, class_list)
+                if marked.question:
+                    raise marked.question
+                files = marked.marks.files
                 if len(files) < number:
                     raise MissingFile("no student on the list has a mark")
                 return name_marks_file(Path(name), number).name, files[number - 1].content
             if chosen is None:
                 raise MissingFile("choose a lesson first")
-            return name, add_links(class_list, "Link", self._write_links(chosen, class_list))
+            links = self._describe_links(chosen, class_list).get("links")
+            if not links:
+                raise MissingFile("make the links first")
+            return name, add_links(class_list, "Link", dict(links))
 
     def describe_progress(self) -> dict[str, float]:
         """Return how many files are graded, how far the next one is, and how many the teacher may go on with."""
@@ -432,6 +426,7 @@ class Desk:
         problems: dict[str, str] = {}
         own = [{"name": lesson.name, "title": lesson.title} for lesson in self._own.values()]
         view: dict[str, Any] = {"own": own, "titles": {}, "problems": problems, "progress": self.describe_progress()}
+        view["encodings"] = list_encodings()
         chosen = None
         class_list = None
         with self._at_home():
@@ -444,9 +439,10 @@ class Desk:
                 view["list"] = {
                     "name": self._list_path.name,
                     "students": len(class_list.students),
-                    "notes": [note for note in class_list.notes if note not in class_list.doubts],
+                    "notes": class_list.notes,
                     "doubts": class_list.doubts,
                     "isGuessed": class_list.table.source.is_legacy,
+                    "letters": ask_letters(class_list, self._list_path.name),
                 }
             if chosen:
                 view["hasExam"] = chosen.has_tasks
@@ -455,15 +451,14 @@ class Desk:
             with _noting(problems, "files"):
                 self._check_failure()
                 if self._submissions and not self.is_grading and "lessons" not in problems:
-                    marking = self._choose_marking(chosen, class_list)
-                    report = self._build_report(marking, class_list)
-                    view["results"] = describe_report(report, class_list, is_set=marking.chosen is not None)
-                    view["locked"] = self._build_lock().describe(class_list, self._build_decisions())
+                    marked = self._mark(chosen, class_list)
+                    view["results"] = describe_report(marked.report, class_list, is_set=marked.lesson_set is not None)
+                    view["locked"] = self._describe_locked(class_list)
                     with _noting(problems, "opened"):
                         view["opened"] = self._describe_opened()
                     if class_list:
                         with _noting(problems, "marks"):
-                            view |= self._describe_marks(class_list, report, marking)
+                            view |= self._describe_marks(marked)
         return view
 
 

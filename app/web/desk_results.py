@@ -7,10 +7,9 @@ from app.base.formatting import to_sentence
 from app.course.editions import MARKED_REVISIONS
 from app.course.homework.class_list import ClassList
 from app.course.homework.grading import HomeworkGrade
-from app.course.homework.report import TWICE, ClassReport, Total
+from app.course.homework.report import TWICE, ClassReport, Total, format_percent
 from app.course.lesson import Lesson
 from app.course.syllabus import list_exams
-from app.web.desk_lock import is_withheld
 
 Cell = dict[str, object]
 COMPLETED: Final = "Lessons completed"
@@ -26,16 +25,15 @@ def describe_report(report: ClassReport, class_list: ClassList | None, *, is_set
         others = (grade for grade in report.grades if grade.is_accepted and grade.lesson not in titles)
         titles = {grade.lesson: grade.title for grade in others} | titles
     grades = {(grade.student, grade.lesson): grade for grade in report.grades}
-    totals = _list_total_columns(report, is_set)
+    completed, marks = _list_total_columns(report, is_set)
+    totals = [COMPLETED, *marks] if completed else [*marks]
     exams = {lesson.name for lesson in report.lessons if lesson.is_exam}
     rows = []
     for student in students:
         own = [grades.get((student, lesson)) or grades.get((student, ""), MISSING) for lesson in titles]
         lessons = [grade for grade in own if grade.lesson not in exams]
-        cells = [
-            column.get(student) or _explain_absence(lessons if title == COMPLETED else own)
-            for title, column in totals.items()
-        ]
+        cells = [completed.get(student) or _explain_absence(lessons)] if completed else []
+        cells += (column.get(student) or _explain_absence(own) for column in marks.values())
         cells += map(_describe_grade, own)
         remark = TWICE if any(grade.is_twice for grade in own) else ""
         if listed and student not in listed:
@@ -43,6 +41,7 @@ def describe_report(report: ClassReport, class_list: ClassList | None, *, is_set
         rows.append({"student": student, "remark": remark, "cells": cells})
     tasks = {lesson.name: lesson.title for lesson in report.lessons if lesson.is_task}
     marked = {name for column in report.columns for name, percent in column.percents.items() if percent is not None}
+    marked.update(report.completed.counts if report.completed else ())
     return {
         "columns": [
             *({"title": title, "isTotal": True} for title in totals),
@@ -76,8 +75,8 @@ def _name_column(lesson: Lesson) -> str:
     return f"Task {list_exams(lesson.revision)[lesson.exam_name].task_names.index(lesson.name) + 1}"
 
 
-def _list_total_columns(report: ClassReport, is_set: bool) -> dict[str, dict[str, Cell]]:
-    """Return the cells of the students who have a total, by the column's heading."""
+def _list_total_columns(report: ClassReport, is_set: bool) -> tuple[dict[str, Cell], dict[str, dict[str, Cell]]]:
+    """Return the cells of the students who have a total: their completed lessons, and their marks by heading."""
     completed = {}
     marks: dict[str, dict[str, Cell]] = {}
     for total in report.totals:
@@ -86,11 +85,11 @@ def _list_total_columns(report: ClassReport, is_set: bool) -> dict[str, dict[str
             label = f"{outcome.completed} of {outcome.lessons}"
             completed[grade.student] = _build_cell(grade, 100 * outcome.completed / outcome.lessons, label)
         if outcome and outcome.possible:
-            cell = _build_cell(grade if is_withheld(grade) else MISSING, None)
+            cell = _build_cell(grade if grade.is_withheld else MISSING, None)
             if total.mark is not None:
                 cell = _build_cell(grade, total.mark, _write_percent(total.mark), outcome.describe_points())
             marks.setdefault(_name_mark(total) if is_set else grade.title, {})[grade.student] = cell
-    return {COMPLETED: completed} | marks if completed else marks
+    return completed, marks
 
 
 def _name_mark(total: Total) -> str:
@@ -99,12 +98,12 @@ def _name_mark(total: Total) -> str:
 
 
 def _write_percent(percent: float) -> str:
-    return f"{round(percent, 1):g} %"
+    return f"{format_percent(percent)} %"
 
 
 def _build_cell(grade: HomeworkGrade, percent: float | None, label: str = "", detail: str = "") -> Cell:
     rounded = None if percent is None else round(percent)
-    result = "handed in" if percent is None and is_withheld(grade) else grade.result
+    result = "handed in" if percent is None and grade.is_withheld else grade.result
     return {"result": result, "percent": rounded, "label": label, "detail": detail}
 
 

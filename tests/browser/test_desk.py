@@ -15,7 +15,9 @@ from app.course.catalogue import find_lesson
 from app.course.exam_lock import make_timed_code
 from app.course.homework.assignment import choose_seed
 from app.course.homework.links import read_set
+from app.course.homework.members import compute_tag
 from app.course.lesson import roll_lesson
+from app.course.students import Student
 from app.course.syllabus import list_exams
 from app.course.view import RECORDED
 from tests.app.course.homework.homework_files import pack, play_homework
@@ -65,6 +67,11 @@ async def tick(page: Page, title: str) -> None:
     box = page.get_by_role("checkbox", name=title, include_hidden=True).last
     await box.locator("xpath=ancestor::details/summary").press("Enter")
     await box.press("Space")
+
+
+async def confirm_letters(page: Page) -> None:
+    await expect(page.locator("#desk-letters")).to_contain_text("Müller, Jörg")
+    await page.get_by_role("button", name="These names are right").press("Enter")
 
 
 async def download_links(page: Page) -> dict[str, str]:
@@ -121,6 +128,7 @@ async def test_from_a_gradebooks_export_to_its_import(site_zip: Path, desktop: P
         await page.get_by_label("Or paste the names").fill("Ana Ruiz\nAna Ruiz")
         await expect(page.locator("#desk-links")).to_contain_text("More than one student is called Ana Ruiz")
         await drop(page, "#desk-class", "7b.csv", export(HEADING, MAXIMUM, *ROWS))
+        await confirm_letters(page)
         await page.get_by_label("Results open on").fill(OPENING)
         await page.get_by_role("button", name="Make the links").press("Enter")
         await expect(page.locator("#desk-links")).to_contain_text("5 links")
@@ -146,6 +154,7 @@ async def test_from_a_gradebooks_export_to_its_import(site_zip: Path, desktop: P
         await expect(page.locator("#desk-links")).to_contain_text("1 link")
         resorted = export(HEADING, MAXIMUM, *ROWS[::-1])
         await page.set_input_files("#desk-list", {"name": "7b.csv", "mimeType": "text/csv", "buffer": resorted})
+        await confirm_letters(page)
         await expect(page.locator("#desk-links")).to_contain_text("5 links")
         assert await download_links(page) == links
         await drop(page, "#desk-files", "all.zip", pack(hand_ins))
@@ -170,6 +179,7 @@ async def test_from_a_gradebooks_export_to_its_import(site_zip: Path, desktop: P
         await drop(page, "#desk-files", "resit.zip", resit)
         await drop(page, "#desk-class", "marked.csv", export(*top, *marked))
         await expect(page.locator("#desk-class")).to_contain_text("marked.csv")
+        await confirm_letters(page)
         await expect(page.locator("#desk-marks")).to_contain_text("3 of 5 students marked")  # lessons still count
         await expect(page.locator("#desk-problems li")).to_have_count(2)
         marked[2] = "Okafor, Ben;5;3;"
@@ -398,3 +408,32 @@ async def test_asks_recalls_and_offers_every_file(site: None, desktop: Page, req
         await drop(page, "#desk-files", "b.json", play_homework(ben, "coins"))
         await expect(page.locator("#desk-files")).to_contain_text("This computer failed at b.json")
         await expect(marks).to_have_count(0)
+
+
+async def test_asks_where_a_link_or_a_mark_would_rest_on_a_guess(site: None, desktop: Page, request) -> None:
+    page = desktop
+    links = page.locator("#desk-links")
+    code = "3fa91c07be52_1700000000"
+    class_list = f"Roll no,Name,{SHORT_EXAM.title},Name\n1,Çağla Doğan,,\n2,Ayşe Yılmaz,,\n"
+    ayse = Student("Ayşe Yılmaz", code, (compute_tag(code, "1"),))
+    with serve_folder(request.config.rootpath / "try") as host:
+        await page.goto(f"{host.url}#desk={SHORT_EXAM.name}&code={code}")
+        await expect(links).to_contain_text(f"The code {code} opened its results")
+        await drop(page, "#desk-class", "7b.csv", class_list.encode("cp1254"))
+        await expect(page.locator("#desk-letters")).to_contain_text("Ayþe Yýlmaz")
+        await expect(page.get_by_label("Encoding")).to_have_value("windows-1252")
+        await page.get_by_label("Encoding").select_option("windows-1254")
+        await expect(page.locator("#desk-doubts")).to_contain_text("repeats the heading")
+        await page.get_by_role("button", name="Accept this reading").click()
+        await expect(page.locator("#class-link")).to_have_count(0)
+        await page.get_by_role("button", name="Show the old links").click()
+        await expect(page.locator("#class-link")).to_contain_text(code)
+
+        await drop(page, "#desk-files", "a.json", play_homework(ayse.write(), SHORT_EXAM.task_names[0]))
+        await expect(page.locator("#desk-marks")).to_contain_text("0 of 2 students marked")
+        await page.get_by_label("Whose work is that done as Ayşe Yılmaz").select_option("Ayşe Yılmaz")
+        await expect(page.locator("#desk-question")).to_contain_text("is out of")
+        await page.get_by_role("textbox", name="Full mark").fill(str(len(SHORT_EXAM.task_names)))
+        await expect(page.locator("#desk-gradebook")).to_contain_text("has the marks")
+        marked = class_list.replace("Yılmaz,,", "Yılmaz,1,")
+        assert await download(page, "Download the marks") == marked.encode("cp1254")

@@ -8,7 +8,6 @@ row that may be a lost student, or part of a name, are also *doubts*, which the 
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -18,23 +17,42 @@ from app.base.storage.list_encoding import SAVE_AS_UTF_8
 from app.base.storage.list_table import ListRow, ListTable, read_table
 from app.base.storage.texts import to_plain_lines
 from app.base.text import clean
-from app.course.homework.members import Member, list_members
+from app.course.homework.members import ID_HEADING, Member, list_members
+from app.course.homework.shell_words import drop_shell_signs
 
 HEADINGS: Final = {
     "last": r"last|family|sur|famille|(sur|long|lang|nach|familien|zu)namen?|apellidos?|cognome|achternaam|efternamn|"
     r"etternavn|efternavn|nazwisko|sobrenome|příjmení|soyad[ıi]?|vezetéknév|sukunimi|фамилия|прізвище|επώνυμο|姓|"
     r"姓氏|苗字|성|họ|priezvisko|prezime|priimek|pavardė|uzvārds|perekonnanimi|apelido",
-    "first": r"first|given|fore|preferred|forenames?|(vor|ruf)namen?|pr[ée]noms?|nombres?|nome|voornaam|roepnaam|"
+    "first": r"first|given|fore|forenames?|vornamen?|pr[ée]noms?|nombres?|nome|voornaam|"
     r"förnamn|fornavn|imi[ęe]|jméno|ad[ıi]?|keresztnév|utónév|etunimi|имя|ім|όνομα|名|"
     r"tên|meno|ime|vardas|vārds|eesnimi|prenume",
+    "usual": r"rufnamen?|roepnaam",
+    "preferred": r"preferred",
     "whole": r"(schüler)?namen?|names|nom|naam|namn|navn|név|nimi|фио|姓名|"
     r"піб|ονοματεπώνυμο|氏名|名前|名字|이름|성명|الاسم|اسم|نام|שם|nama|nume|isim",
     "person": r"students?|pupils?|participants?|learners?|schülers?|schülerin(nen)?|[ée]l[èe]ves?|alumn[oa]s?|"
     r"alunn[io]|alunos?|uczeń|teilnehmer(innen)?|学生|生徒|학생|الطالب|ученик|öğrenci|siswa",
     "": r"full|legal|display|required|in|innen|des?|l|s|я|and|und|et|y|e|và|đệm|الكامل|מלא|lengkap|completo?|complet|"
-    r"vollständiger",
+    r"vollständiger|primer",
 }
 """Words in the headings of columns with names, as in “Apellidos y nombre”."""
+SURNAME: Final = r"apellido|apelido|cognom|sobrenome|surname|(last|family) ?name"
+ORDINALS: Final = {
+    "last": r"first|primer|primeiro|1\.?(st|er|º|°|o)?|patern(o|al)",
+    "second": r"second|segundo|segon|2\.?(nd|do|º|°|o)?|matern(o|al)",
+}
+"""Before or after ``SURNAME``, these tell two surnames apart."""
+LAYOUTS: Final = (
+    ("first", "last"),
+    ("usual", "last"),
+    ("first", "whole"),
+    ("usual", "whole"),
+    ("whole", "last"),
+    ("preferred", "last"),
+    *((kind,) for kind in ("whole", "first", "usual", "last", "preferred")),
+)
+"""The columns of a name, best first. “Name” is the last name beside “Vorname”, and the first beside “Surname”."""
 ALSO_NAMES: Final = r"adi|sur|given|last|first|fore|nimi|ime|meno|nama"
 """Headings that people are called, too. They count only beside another heading."""
 NOBODY: Final = (
@@ -42,19 +60,17 @@ NOBODY: Final = (
     r"test student|datum|punkte|(klassen)?durchschnitt|summe|moyenne|fecha|puntos|promedio"
 )
 """Rows of gradebooks that aren't students."""
+CANVAS_POINTS: Final = "Points Possible"
 REMARK: Final = r":|\d\D*\s\w|\d{4}"
 """Found in lines such as “Total: 25 students” or “Printed on 1 September”, but in few names."""
 MAX_NAME_LETTERS: Final = 1000
-SHELL_SIGNS: Final = str.maketrans('"“”„`$%!\\', "'''''    ")
-"""Replaces what some shell interprets even within double quotes. Names become part of a command."""
 
 
-@dataclass
-class _Reading:
+class _Reading(NamedTuple):
     """What there is to say about how a list is read."""
 
     notes: list[str]
-    doubts: list[str] = field(default_factory=list)
+    doubts: list[str]
 
     def add(self, note: str, *, is_doubt: bool = False) -> None:
         self.notes.append(note)
@@ -77,6 +93,8 @@ class ClassList(NamedTuple):
     """The students as homework knows them."""
     doubts: tuple[str, ...] = ()
     """The notes on lines that are left out or cut on a guess."""
+    uncertain: tuple[str, ...] = ()
+    """The names whose letters depend on a guessed encoding."""
 
     def note_namesakes(self, labels: Sequence[str]) -> ClassList:
         """Return the list with a note on each student whose label is more than their name."""
@@ -94,7 +112,7 @@ def read_class_list(path: Path, encoding: str = "", remedy: str = SAVE_AS_UTF_8)
 
 def find_students(table: ListTable, file_name: str) -> ClassList:
     """Return the students in the table of a file. Raises StorageError if there are none."""
-    reading = _Reading([])
+    reading = _Reading([], [])
     rows = [row for row in table.rows if any(row.cells)]
     heading = _find_heading(rows) if rows else None
     names = _find_names(rows, heading, to_plain_lines(table.text), reading)
@@ -112,8 +130,7 @@ def find_students(table: ListTable, file_name: str) -> ClassList:
                 f"{file_name} has a name of more than {MAX_NAME_LETTERS:,} characters in line {row.line}. "
                 "Put each student on a line of their own, and check the quotation marks"
             )
-        printed = "".join(letter if letter.isprintable() else " " for letter in listed)
-        name = " ".join(printed.translate(SHELL_SIGNS).split())
+        name = drop_shell_signs(listed)
         if name != listed:
             reading.add(f"{listed} is called {name} here, so that the command works in every shell")
         numbers = unused_numbers.setdefault(name.casefold(), count(1))
@@ -126,6 +143,8 @@ def find_students(table: ListTable, file_name: str) -> ClassList:
         table = _give_own_lines(table, [*students.values()])
         rows = table.rows
     members = list_members(table, heading, rows, plain_names, [*students.values()])
+    if heading and _find_repeated(heading.cells):  # a row's further IDs are a classmate's
+        members = tuple(member._replace(ids=member.keys, numbers=member.numbers[:1]) for member in members)
     return ClassList(
         tuple(students.values()),
         tuple(reading.notes),
@@ -134,6 +153,7 @@ def find_students(table: ListTable, file_name: str) -> ClassList:
         tuple(rows),
         members=members,
         doubts=tuple(reading.doubts),
+        uncertain=tuple(table.source.list_uncertain(name for _, name in names)),
     )
 
 
@@ -157,7 +177,10 @@ def _find_names(
     else:
         for row in (row for row in rows if row.line < heading.line):
             reading.add(row.leave_out("above the heading"), is_doubt=True)
-        reading.add(heading.leave_out("the heading"), is_doubt=_may_be_student(heading, rows))
+        is_known = _is_known_heading(heading, rows[-1])
+        reading.add(heading.leave_out("the heading" if is_known else "may be the heading"), is_doubt=not is_known)
+        if repeated := _find_repeated(heading.cells):
+            reading.add(f"Line {heading.line} repeats the heading “{repeated}”. Only the first is read", is_doubt=True)
         rows = [row for row in rows if row.line > heading.line]
     titles = heading.cells if heading else []
     columns = _drop_repeated_part(_find_headed(titles) or _guess_columns([row.cells for row in rows]), rows)
@@ -188,19 +211,20 @@ def _keep_students(
 ) -> list[tuple[ListRow, str]]:
     """Return the rows that are students, with their names. The others, and doubtful ones, get a note."""
     has_few_remarks = 2 * sum(bool(re.search(REMARK, name)) for _, name in named) < len(named)
-    whole = [row for row, _ in named if all(map(row.get, columns))]
+    needed = columns[:2]  # not everyone has a second surname
+    whole = [row for row, _ in named if all(map(row.get, needed))]
     has_mail = 2 * sum("@" in "".join(row.cells) for row in whole) > len(whole)
+    points_line = next((row.line for row, _ in named if row.get(0) == CANVAS_POINTS), 0)
     kept: list[tuple[ListRow, str]] = []
     for row, name in named:
-        lacks_part = bool(whole) and not all(map(row.get, columns))
+        lacks_part = bool(whole) and not all(map(row.get, needed))
         lacks_mail = has_mail and "@" not in "".join(row.cells)
         if row.cells == titles:
             reading.add(row.leave_out("the heading again"))
         elif not any(map(str.isalpha, name)):
-            is_under_heading = bool(titles) and not kept and not any(row.cells[:2])  # as Canvas's “Manual Posting”
             is_rule = not any(map(str.isalnum, "".join(row.cells)))
-            is_platforms = is_under_heading and "@" not in "".join(row.cells)
-            reading.add(row.leave_out("no name"), is_doubt=not (is_platforms or is_rule))
+            is_canvas_heading = row.line < points_line and not kept  # as its “Manual Posting”
+            reading.add(row.leave_out("no name"), is_doubt=not (is_canvas_heading or is_rule))
         elif re.fullmatch(NOBODY, name.casefold()):
             reading.add(row.leave_out("looks like no student"))
         elif has_few_remarks and re.search(REMARK, name):
@@ -209,7 +233,7 @@ def _keep_students(
             reading.add(row.leave_out("only half a name, and no email address"), is_doubt=True)
         else:
             kept.append((row, name))
-            if lacks_part or lacks_mail or _lacks_number(row, named):
+            if lacks_part or lacks_mail:
                 reading.add(f"Check line {row.line}, which has less than the others. It counts as the student {name}")
             if row.last_line > row.line:
                 joined = f"Quotation marks join lines {row.line} to {row.last_line} into one student: {name}"
@@ -244,18 +268,11 @@ def _has_other_word(cell: str, name: str) -> bool:
     return any(any(map(str.isalpha, word)) and not _is_data(word) and word not in name for word in cell.split())
 
 
-def _may_be_student(heading: ListRow, rows: list[ListRow]) -> bool:
-    """Return whether a heading of unknown words reads as a full name, above rows that have a number or address."""
-    if _find_headed(heading.cells):
-        return False
-    columns = _guess_columns([row.cells for row in rows if row.line > heading.line])
-    words = " ".join(map(heading.get, columns)).split()
-    return len(words) > 1 and not (words[0].islower() or words[-1].islower())
-
-
-def _lacks_number(row: ListRow, named: list[tuple[ListRow, str]]) -> bool:
-    """Return whether a row leaves the first column empty, where others have their number or ID."""
-    return not row.get(0) and any(_is_data(other.get(0)) for other, _ in named[:10])
+def _is_known_heading(heading: ListRow, below: ListRow) -> bool:
+    """Return whether a heading has a word for names or, above an ID or an email address, a word for that."""
+    above_data = (cell.casefold() for column, cell in enumerate(heading.cells) if _is_data(below.get(column)))
+    has_id = any(ID_HEADING.fullmatch(cell) or cell in ("email", "e-mail") for cell in above_data)
+    return has_id or bool(_find_headed(heading.cells))
 
 
 def _is_data(cell: str) -> bool:
@@ -317,9 +334,9 @@ def _is_repetitive(names: list[list[str]]) -> bool:
 
 
 def _drop_repeated_part(columns: list[int], rows: list[ListRow]) -> list[int]:
-    """Of two columns, return only the one with full names if it contains the other."""
-    for part, whole in (columns, columns[::-1]) if len(columns) == 2 else ():
-        if all({*row.get(part).split()} <= {*row.get(whole).split()} for row in rows):
+    """Return only the column with full names if it contains the others."""
+    for whole in reversed(columns):
+        if all({*row.get(part).split()} <= {*row.get(whole).split()} for row in rows for part in columns):
             return [whole]
     return columns
 
@@ -333,21 +350,37 @@ def _find_headed(row: list[str]) -> list[int]:
     known = [cell for cell in row if kinds[cell] != "other"]
     if len(known) == 1 and re.fullmatch(ALSO_NAMES, known[0].casefold()):
         return []
-    if "first" in columns and "last" in columns:
-        return [columns["first"], columns["last"]]
-    # “Name” is the last name beside “Vorname”, and the first name beside “Surname”
-    return [columns[kind] for kind in ("first", "whole", "last") if kind in columns]
+    layout = next((layout for layout in LAYOUTS if all(kind in columns for kind in layout)), ())
+    if "last" in layout and "second" in columns:
+        layout += ("second",)
+    return [columns[kind] for kind in layout]
+
+
+def _find_repeated(row: list[str]) -> str:
+    """Return a heading for names that an earlier column has too, with any number, as in a class in two halves."""
+    seen = set()
+    for cell in row:
+        plain = re.sub(r"[\W\d_]+", " ", cell).strip()
+        if plain.casefold() in seen and _read_heading(plain) != "other" and _read_heading(cell) != "second":
+            return cell
+        seen.add(plain.casefold())
+    return ""
 
 
 def _read_heading(cell: str) -> str:
-    """Return which names a column has: ``first``, ``last`` or ``whole``. Empty for other columns."""
+    """Return which names a column has: a kind in ``LAYOUTS``, ``second`` for a second surname, or ``other``."""
     text = re.sub("([a-z])([A-Z])", r"\1 \2", cell).casefold()
+    for kind, ordinal in ORDINALS.items():
+        if re.fullmatch(rf"({ordinal})[ _.-]*({SURNAME})|({SURNAME})[ _(-]*({ordinal})\)?", text):
+            return kind
     text = re.sub(r"\b(first|given|fore|preferred|last|family|sur)[ _-]?names?\b", r"\1", text)
     words = set(re.findall(r"[^\W\d_]+", text))
     kinds = {next((kind for kind, form in HEADINGS.items() if re.fullmatch(form, word)), "other") for word in words}
     if "other" in kinds or not kinds - {""} or re.search(r"\d", cell):
         return "other"
-    parts = kinds & {"first", "last"}
+    parts = kinds & {"first", "usual", "last"}
+    if "preferred" in kinds and "last" not in parts:
+        return "preferred"
     return parts.pop() if len(parts) == 1 and not {"first", "whole"} <= kinds else "whole"
 
 

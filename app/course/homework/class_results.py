@@ -9,12 +9,13 @@ from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import Final, NamedTuple
 
 from app.base.text import clean
+from app.course.homework.assignment import CODE
 from app.course.homework.codes import NO_CODE
 from app.course.homework.grading import NOT_JUDGED, HomeworkGrade
 from app.course.homework.members import Member
 from app.course.homework.owners import Owned, find_owners
 from app.course.homework.problems import Problem, group_by_student, iter_bad_files, name_work
-from app.course.homework.submissions import NO_SAVE, Submission, name_files
+from app.course.homework.submissions import Submission, name_files
 from app.course.homework.tries import compute_joint_percent, is_taken_twice
 
 UNJUDGED_RANK: Final = math.nextafter(100, 0)
@@ -58,7 +59,7 @@ def compute_results(
     handed_in = [] if is_closed else [grade.lesson for grade in grades if grade.is_accepted]
     lessons = [*dict.fromkeys((*expected, *handed_in))]
     owned = find_owners(submissions, grades, members, decisions.matches)
-    owned = [entry for entry in owned if entry.grade.student or entry.grade.reason != NO_SAVE]
+    owned = [entry for entry in owned if entry.grade.student or not entry.grade.is_other_file]
     for together in [lessons] if is_closed else _group_by_exam(grades):
         owned = _check_codes(owned, together, decisions)
     counted = [grade._replace(lesson=_guess_lesson(grade, lessons)) for grade, _ in owned]
@@ -71,9 +72,9 @@ def compute_results(
 
 def _is_bad(grade: HomeworkGrade, problem: Problem | None, results: Sequence[HomeworkGrade]) -> bool:
     """Return whether a file needs a line of its own. A photo beside the homework doesn't."""
-    if grade.result == NOT_JUDGED or grade.reason == NO_SAVE:
+    if grade.result == NOT_JUDGED or grade.is_other_file:
         return grade in results
-    return bool(grade.reason) and problem is None
+    return bool(grade.reason) and problem is None and not grade.is_withheld
 
 
 def _iter_twice(results: Sequence[HomeworkGrade]) -> Iterator[Problem]:
@@ -132,7 +133,8 @@ def _check_codes(owned: Sequence[Owned], lessons: Sequence[str], decisions: Deci
         reason = _explain_code(code, wanted)
         work = "Work from an old link without a code" if code == NO_CODE else f"Work on lessons with the code {code}"
         remark = Problem(f"{work} still counts. It is from {students}")
-        refusal = Problem(f"Some work doesn't count: {reason}. It is from {students}", code=code)
+        offered = code if CODE.fullmatch(code) else ""  # a student may have written anything into the file
+        refusal = Problem(f"Some work doesn't count: {reason}. It is from {students}", code=offered)
         for index in group:
             grade, problem = owned[index]
             refused = Owned(grade.refuse("not counted", reason), refusal)
@@ -164,7 +166,7 @@ def _rank(grade: HomeworkGrade) -> tuple[float, int, int, bool, bool, int]:
     if grade.result == NOT_JUDGED:
         percent = UNJUDGED_RANK
     is_reviewed = grade.review != "not answered"
-    return percent, grade.completed, len(grade.choices), is_reviewed, grade.reason != NO_SAVE, -len(grade.file)
+    return percent, grade.completed, len(grade.choices), is_reviewed, not grade.is_other_file, -len(grade.file)
 
 
 def _choose(group: Sequence[HomeworkGrade]) -> HomeworkGrade:

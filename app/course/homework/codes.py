@@ -51,7 +51,7 @@ def list_names(lesson_set: LessonSet) -> frozenset[str]:
 
 
 def read_codes() -> list[KeptCode]:
-    """Return the present code of each assignment. Raises StorageError."""
+    """Return the code of each assignment, after that of an earlier package of it. Raises StorageError."""
     path = _get_file()
     if not os.path.exists(path):
         return []
@@ -66,6 +66,11 @@ def find_kept(all_kept: Sequence[KeptCode], lesson_set: LessonSet) -> KeptCode |
     by_lessons = {kept.lessons: kept for kept in all_kept}
     newest_first = reversed(list_revised(lesson_set, {*list_frozen_revisions()}))
     return next((by_lessons[names] for names in map(list_names, newest_first) if names in by_lessons), None)
+
+
+def list_present(all_kept: Sequence[KeptCode]) -> list[KeptCode]:
+    """Return the codes that count, without those of earlier packages."""
+    return [*{kept.lessons: kept for kept in all_kept}.values()]
 
 
 def find_code(all_kept: Sequence[KeptCode], lesson_set: LessonSet) -> str:
@@ -83,9 +88,14 @@ def list_codes_by_lesson(all_kept: Sequence[KeptCode]) -> dict[str, set[str]]:
     return codes
 
 
-def keep_code(new: KeptCode) -> None:
-    """Make this the code of its lessons. Raises StorageError."""
+def keep_code(new: KeptCode) -> list[KeptCode]:
+    """Make this the code of its lessons, and return what it replaces. Raises StorageError."""
     all_kept = read_codes()
-    if new not in all_kept:
-        others = [kept for kept in all_kept if kept.lessons != new.lessons]
-        write_whole(_get_file(), msgspec.json.encode([*others, new], order="deterministic"))
+    if new in all_kept:
+        return []
+    replaced = [kept for kept in all_kept if kept.lessons == new.lessons]
+    if new.key:  # a package keeps its code, which has no time
+        replaced = [kept for kept in replaced if not kept.is_for_package]
+    others = [kept for kept in all_kept if kept not in replaced]
+    write_whole(_get_file(), msgspec.json.encode([*others, new], order="deterministic"))
+    return [kept for kept in replaced if kept.code != new.code]

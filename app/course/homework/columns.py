@@ -8,8 +8,9 @@ from unicodedata import normalize
 from app.course.homework.platforms import Platform
 from app.course.homework.questions import OpenQuestion
 from app.course.homework.sheet import Sheet, parse_number
+from chain.errors import InvalidInput
 
-DEFAULT_POINTS: Final = 100
+MAX_POINTS: Final = 10**6
 _POINTS: Final = r"(?P<points>\d+([.,]\d+)?)"
 _UNIT: Final = r"(p|pts?|points?|marks?|pkte?|punkte?n?|punten|puntos|punti|pontos|poäng|点|分|점)\.?"
 _LIMIT: Final = r"(/|\b(out of|max|maximum|maximal|von|sur|sobre)\b[.:]?)"
@@ -87,17 +88,14 @@ def find_maximum(sheet: Sheet, platform: Platform, column: int) -> float | None:
     heading = sheet.titles[column]
     grade = platform.grade
     if grade and grade.column is None:
-        raise OpenQuestion(f"The list doesn't say what “{heading}” is out of", "points")
+        return None
     if grade and grade.column == column and grade.maximum is not None:
         cells = sheet.list_cells(grade.maximum)
     elif sheet.points_row:
         cells = [sheet.points_row.get(column)]
     else:
         is_moodle_item = platform.name == "Moodle" and platform.item
-        stated = read_maximum(ENDING.sub("", heading) if is_moodle_item else heading)
-        if not stated and any((parse_number(cell) or 0) > DEFAULT_POINTS for cell in sheet.list_cells(column)):
-            raise OpenQuestion(f"“{heading}” has numbers above {DEFAULT_POINTS}, and no maximum", "points")
-        return stated
+        return read_maximum(ENDING.sub("", heading) if is_moodle_item else heading)
     maximum, *others = {parse_number(cell) for cell in cells}
     if others or not maximum:
         shown = " or ".join(cell or "empty" for cell in dict.fromkeys(cells))
@@ -114,3 +112,11 @@ def read_maximum(heading: str) -> float | None:
     if stated or POSSIBLE_MAXIMUM.search(plain):
         raise OpenQuestion(f"It is unclear what “{heading}” is out of", "points")
     return None
+
+
+def parse_points(typed: str) -> float:
+    """Return the full mark that the teacher has typed. Raises InvalidInput."""
+    points = parse_number(typed.strip())
+    if not points or points > MAX_POINTS:
+        raise InvalidInput("full mark", typed.strip(), "a number above 0")
+    return points

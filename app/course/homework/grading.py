@@ -94,6 +94,10 @@ class HomeworkGrade(NamedTuple):
     """The index of its file among those of the class. Their names may repeat."""
     fingerprint: str = ""
     """Of the lesson's text, if that came from a file or a link."""
+    is_withheld: bool = False
+    """Whether it stands for a result that a desk can't show yet (lock.py)."""
+    is_other_file: bool = False
+    """Whether its file is no homework at all."""
 
     def refuse(self, result: Result, reason: str) -> HomeworkGrade:
         """Return the row for a sound save that doesn't count."""
@@ -133,7 +137,8 @@ def begin_grading(submission: Submission, budgets: int = 1) -> Job[HomeworkGrade
     """Grade a file in slices. To give up after a slice, throw TooMuchWork with the reason into the job."""
     path = submission.path
     if path is None:
-        return _build_unreadable(submission.parts[-1], submission.problem)
+        unreadable = _build_unreadable(submission.parts[-1], submission.problem)
+        return unreadable._replace(is_other_file=submission.is_other_file)
     try:
         document = read_save_file(path, HAND_IN)
     except Exception as error:

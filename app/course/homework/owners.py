@@ -14,6 +14,7 @@ from app.course.homework.grading import HomeworkGrade
 from app.course.homework.members import Member
 from app.course.homework.problems import Problem
 from app.course.homework.roster import Roster, is_same_name
+from app.course.homework.shell_words import drop_shell_signs
 from app.course.homework.submissions import Submission
 from app.course.students import Student, has_accents, identify, split_name
 
@@ -41,8 +42,17 @@ def _identify(authors: Iterable[Student]) -> dict[Student, Hashable]:
     for key, group in groups.items():
         spellings = {author: "".join(split_name(author.name, keeps_accents=True)) for author in group}
         accented = {spellings[author] for author in group if has_accents(author.name) and not author.tags}
-        identities |= {author: (key, spellings[author] if len(accented) > 1 else "") for author in group}
+        for author in group:
+            if author.tags:  # a classmate may have put their own name into the link
+                alike = (other.name for other in group if _share_word(other.name, author.name))
+                identities[author] = key, min(alike, default="")
+            else:
+                identities[author] = key, spellings[author] if len(accented) > 1 else ""
     return identities
+
+
+def _share_word(name: str, other: str) -> bool:
+    return not set(split_name(name)).isdisjoint(split_name(other))
 
 
 class _Labels:
@@ -51,23 +61,26 @@ class _Labels:
     def __init__(self, taken: Sequence[str]) -> None:
         self._taken = set(taken)
         self._given: dict[Hashable, str] = {}
-        self._names: dict[str, str] = {}
-        """By label."""
+        self._labels: dict[str, list[str]] = {}
+        """By name. Names that a command can't tell apart count as the same."""
 
     def give(self, key: Hashable, name: str) -> str:
         if key not in self._given:
             labels = (f"{name} [{number}]" if number > 1 else name for number in count(1))
-            self._given[key] = next(label for label in labels if label not in self._taken)
-            self._taken.add(self._given[key])
-            self._names[self._given[key]] = name
+            self._given[key] = next(label for label in labels if drop_shell_signs(label) not in self._taken)
+            self._taken.add(drop_shell_signs(self._given[key]))
+            self._labels.setdefault(drop_shell_signs(name), []).append(self._given[key])
         return self._given[key]
 
-    def replace_number(self, label: str) -> str:
-        """Return a hand-in's label with a letter for its number, since “Alex Kim [2]” suggests “Alex Kim 2”."""
-        name = self._names[label]
-        labels = [other for other, own in self._names.items() if own == name]
-        repeats, letter = divmod(labels.index(label), len(ascii_uppercase))
-        return name if label == name else f"{name} [file {ascii_uppercase[letter] * (repeats + 1)}]"
+    def list_names(self, key: Hashable, name: str) -> list[str]:
+        """Return what a hand-in is called: best with a letter, since “Alex Kim [2]” suggests “Alex Kim 2”."""
+        label = self.give(key, name)
+        place = self._labels[drop_shell_signs(name)].index(label)
+        repeats, letter = divmod(place, len(ascii_uppercase))
+        lettered = f"{name} [file {ascii_uppercase[letter] * (repeats + 1)}]"
+        if place:
+            return [lettered, label]
+        return [name] if label == name else [lettered, label, name]
 
 
 def find_owners(
@@ -93,7 +106,8 @@ class _Judge:
         listed = [member.label for member in members]
         self.identities = _identify(grade.author for grade in grades)
         self._labels = _Labels(listed)
-        self._matches = {name: student for name, student in matches.items() if student in ("", *listed)}
+        valid = {"", *listed}
+        self._matches = {drop_shell_signs(name): student for name, student in matches.items() if student in valid}
         self._copies: Counter[Hashable] = Counter()
         self._authors: dict[Hashable, Member] = {}
         """Without a class list, the class is those who have handed in."""
@@ -110,11 +124,14 @@ class _Judge:
         grade, sender, _ = file
         author = grade.author
         found = self._list_authors(author)
-        owner = found[0] if len(found) == 1 else None
+        disputing = self.roster.list_disputing(author)
+        owner = found[0] if len(found) == 1 and not disputing else None
         if not grade.is_accepted:
             member = sender or owner
             stranger = "" if found or author.tags else author.name
             return Owned(grade._replace(student=member.label if member else stranger))
+        if disputing:
+            return self._ask(file, found, None, disputing)
         if sender and sender in found and (sender == owner or author.code or has_one_sender):
             return Owned(grade._replace(student=sender.label))
         if sender and not author.tags and _may_be_called(sender, author.name, found):
@@ -130,31 +147,39 @@ class _Judge:
         is_shortened = not is_certain and owner in self.roster.list_namesakes(author.name)
         return self._ask(file, found, owner) if is_shortened else Owned(grade._replace(student=owner.label))
 
-    def _ask(self, file: _File, found: Sequence[Member], likely: Member | None) -> Owned:
+    def _ask(
+        self, file: _File, found: Sequence[Member], likely: Member | None, disputing: Sequence[Member] = ()
+    ) -> Owned:
         """Let a file count for the student that the teacher has chosen, or else for the likely one, if any."""
         grade, sender, folder = file
-        key: Hashable = self.identities[grade.author], sender
+        key: Hashable = self.identities[grade.author], sender, tuple(disputing)
         is_shared = len(found) > 1 and likely is None  # each of the namesakes may have typed this name
         if is_shared:
             self._copies[key, folder, grade.lesson] += 1
             key = key, folder, self._copies[key, folder, grade.lesson]
-        alias = self._labels.give(key, grade.author.name)
-        name = self._labels.replace_number(alias)
-        student = self._matches.get(name, self._matches.get(alias))
+        name, *others = self._labels.list_names(key, grade.author.name)
+        aliases = tuple(map(drop_shell_signs, (name, *others)))
+        student = next((self._matches[alias] for alias in aliases if alias in self._matches), None)
+        candidates: tuple[str, ...] = ()
         if student is None:
             student = likely.label if likely else ""
-            text = _write_question(name, file, found, likely)
+            candidates = tuple(member.label for member in disputing)
+            text = _write_dispute(name, found) if disputing else _write_question(name, file, found, likely)
         else:
             upload = f", in {_name_upload(file)}," if is_shared and not sender else ""
             text = f"The work done as {name}{upload} counts for {student or 'nobody'}, as you have chosen"
-        return Owned(grade._replace(student=student or name), Problem(text, hand_in=name, student=student, alias=alias))
+        problem = Problem(text, hand_in=name, student=student, aliases=aliases, candidates=candidates)
+        return Owned(grade._replace(student=student or name), problem)
 
 
 def _may_be_called(sender: Member, name: str, found: Sequence[Member]) -> bool:
     """Return whether a name is part of a student's own or, if it is nobody's, has a word in common with it."""
-    own = set(split_name(sender.name))
-    words = set(split_name(name))
-    return words < own if found else not words.isdisjoint(own)
+    return set(split_name(name)) < set(split_name(sender.name)) if found else _share_word(name, sender.name)
+
+
+def _write_dispute(name: str, found: Sequence[Member]) -> str:
+    owners = " or ".join(member.label for member in found)
+    return f"The work done as {name} has a link with the ID of {owners}. It counts for nobody until you choose"
 
 
 def _write_question(name: str, file: _File, found: Sequence[Member], likely: Member | None) -> str:

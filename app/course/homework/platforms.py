@@ -7,10 +7,10 @@ Canvas's lib/gradebook_importer.rb; Brightspace's guides to importing grades; th
 """
 
 import re
-import time
 from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
 
+from app.course.homework.class_list import CANVAS_POINTS
 from app.course.homework.members import ID_HEADING
 from app.course.homework.sheet import BLANK, NO_GRADE, Sheet, parse_number
 
@@ -26,8 +26,9 @@ MOODLE_ITEM: Final = re.compile(r"([^:]+: )?(?P<name>.+) \([^()\d]+\)")
 """Such as ``Assignment: Forks (Real)``, in any language."""
 MOODLE_GRADE: Final = re.compile(r"-|\d+\.\d+")
 MOODLE_EXPORTED: Final = "Last downloaded from this course"
-YEAR_S: Final = 365 * 24 * 3600
-EXPORT_AGE_S: Final = 10 * YEAR_S
+FIRST_TIME_S: Final = 10**9
+LAST_TIME_S: Final = 2**31
+GRADE_TIME: Final = "last modified (grade)"
 IDENTIFIER: Final = re.compile(r"(\D+)\d+")
 """Such as ``Participant 101``, in any language."""
 TIME: Final = re.compile(r"(?=.*\d{4}\D).*\d\D{1,2}\d\d.*")
@@ -78,7 +79,7 @@ def find_platform(sheet: Sheet) -> Platform:
 
 
 def _has_canvas_points(sheet: Sheet) -> bool:
-    return sheet.points_row is not None and sheet.points_row.get(0) == "Points Possible"
+    return sheet.points_row is not None and sheet.points_row.get(0) == CANVAS_POINTS
 
 
 def _read_canvas(sheet: Sheet) -> Platform | None:
@@ -126,10 +127,10 @@ def _is_moodle_item(sheet: Sheet, column: int) -> bool:
 
 
 def _is_export_time(sheet: Sheet, column: int) -> bool:
-    """Return whether all students have the same recent Unix time, or the second after it."""
+    """Return whether all students have the same Unix time, or the second after it."""
     times = [parse_number(cell) or 0 for cell in sheet.list_cells(column)]
-    is_recent = -YEAR_S < time.time() - times[0] < EXPORT_AGE_S
-    return is_recent and max(times) - min(times) <= 1 and not ID_HEADING.search(sheet.titles[column].casefold())
+    is_id = ID_HEADING.search(sheet.titles[column].casefold())
+    return FIRST_TIME_S <= times[0] <= LAST_TIME_S and max(times) - min(times) <= 1 and not is_id
 
 
 # Moodle's grading worksheet -------------------------------------------------------------------------------------------
@@ -153,7 +154,7 @@ def _read_worksheet(sheet: Sheet) -> Platform | None:
     else:  # a worksheet has the times of the submission and of the grade
         return Platform(grade=GradeColumn(None)) if len(times) > 1 else None
     later_times = [column for column in times if column > max(grade.column or 0, grade.maximum or 0)]
-    return Platform("Moodle", foreign=_list_comments(sheet, later_times), grade=grade)
+    return Platform("Moodle", foreign=_list_feedback(titles, later_times), grade=grade)
 
 
 def _has_identifiers(sheet: Sheet, column: int) -> bool:
@@ -174,10 +175,12 @@ def _is_maximum(sheet: Sheet, column: int) -> bool:
     return not others and bool(maximum) and all(grade is not None and grade <= (maximum or 0) for grade in grades)
 
 
-def _list_comments(sheet: Sheet, times: Sequence[int]) -> list[int]:
-    """Return the column with feedback comments, which follows the time of the grade. Moodle imports even old ones.
+def _list_feedback(titles: Sequence[str], times: Sequence[int]) -> range:
+    """Return the columns after the time of the grade. They have comments, and Moodle imports even old ones.
 
-    The headings of times have brackets, as in “Last modified (grade)”. The importer needs them, whatever they hold.
+    The headings of times have brackets, in any language. The importer needs them, whatever they hold.
     """
-    rest = sheet.titles[times[-1] + 1 :] if times else []
-    return [times[-1] + 1] if rest and not re.search(r"[(（]", "".join(rest)) else []
+    if GRADE_TIME in titles:
+        return range(titles.index(GRADE_TIME) + 1, len(titles))
+    bracketed = [column for column, title in enumerate(titles) if re.search(r"[(（]", title)]
+    return range(max((*times, *bracketed)) + 1, len(titles)) if times else range(0)

@@ -17,8 +17,10 @@ class Problem(NamedTuple):
     """For whom that counts at present; empty for nobody in the list."""
     code: str = ""
     """A code that the teacher can count instead."""
-    alias: str = ""
-    """The numbered form of ``hand_in``, such as “Alex Kim [2]”, which existing scripts pass to ``--match``."""
+    aliases: tuple[str, ...] = ()
+    """All that ``--match`` may call the hand-in, such as “Alex Kim [2]”, without a shell's signs."""
+    candidates: tuple[str, ...] = ()
+    """The students between whom a personal link is disputed, until the teacher has decided."""
 
 
 def name_work(grades: Iterable[HomeworkGrade]) -> str:

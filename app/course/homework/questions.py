@@ -9,7 +9,7 @@ Subject = Literal["column", "points", "set"]
 
 
 class OpenQuestion(StorageError):
-    """Marks would rest on a guess. The message gives the cause."""
+    """Marks would rest on a guess. The message gives the cause. Without a subject, the list has to be changed."""
 
     def __init__(self, cause: str, *subjects: Subject, candidates: Sequence[str] = ()) -> None:
         super().__init__(cause)

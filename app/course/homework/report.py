@@ -13,11 +13,11 @@ from app.course.editions import MARKED_REVISIONS, find_present_revision
 from app.course.first_choices import ChoiceCount, count_first_choices
 from app.course.homework.class_list import ClassList
 from app.course.homework.class_results import Decisions, compute_results
-from app.course.homework.gradebook import MarkColumn
+from app.course.homework.gradebook import CountColumn, MarkColumn
 from app.course.homework.grading import NOT_JUDGED, HomeworkGrade
 from app.course.homework.outcome import Outcome, compute_outcome
 from app.course.homework.problems import Problem, group_by_student, name_work
-from app.course.homework.submissions import NO_SAVE, Submission
+from app.course.homework.submissions import Submission
 from app.course.lesson import Lesson
 from app.course.points import count_points
 from app.course.sets import LessonSet, build_set, choose_begun, find_groups, list_revised
@@ -69,6 +69,7 @@ class ClassReport(NamedTuple):
     totals: list[Total]
     columns: list[MarkColumn]
     """What goes into the gradebook: the totals, and the lessons that are marked on their own."""
+    completed: CountColumn | None
     choices: list[LessonChoices]
     problems: list[Problem]
     lessons: list[Lesson]
@@ -80,7 +81,7 @@ def check_submissions(submissions: Sequence[Submission]) -> None:
     if any(submission.path for submission in submissions):
         return
     for submission in submissions:
-        if submission.problem != NO_SAVE:
+        if not submission.is_other_file:
             raise StorageError(f"{submission.parts[-1]} is unreadable: {submission.problem}")
     raise MissingFile("There is no saved homework here. Its files end with .json.")
 
@@ -103,7 +104,8 @@ def build_report(
     owed = {student: _list_owed(sets, own) for student, own in group_by_student(grades).items()}
     spared = {(student, name) for student in owed for name in expected if name not in owed[student]}
     grades = [grade for grade in grades if grade.result != "missing" or (grade.student, grade.lesson) not in spared]
-    totals = [total for revised in sets if not revised[-1].is_single for total in _iter_totals(revised, grades)]
+    by_set = [[*_iter_totals(revised, grades)] for revised in sets if not revised[-1].is_single]
+    totals = [total for own in by_set for total in own]
     accepted = [grade for grade in grades if grade.is_accepted]
     others = [grade for grade in accepted if grade.lesson not in owed[grade.student]]
     if assigned is None:
@@ -117,9 +119,10 @@ def build_report(
     listed = {member.label for member in members}
     counted = [grade for grade in accepted if grade.student in listed or not listed]
     problems += _note_editions(counted)
-    columns = [*_iter_set_columns(totals), *_iter_lesson_columns(alone)]
+    columns = [*map(_build_set_column, filter(None, by_set)), *_iter_lesson_columns(alone)]
     choices = _count_choices(counted, expected)
-    return ClassReport(grades, totals, columns, choices, problems, lessons=[*lessons.values()])
+    completed = _find_count_column(totals)
+    return ClassReport(grades, totals, columns, completed, choices, problems, lessons=[*lessons.values()])
 
 
 def _choose_own(revised: Sequence[LessonSet], own: Sequence[HomeworkGrade]) -> LessonSet:
@@ -210,22 +213,23 @@ def _iter_lesson_columns(grades: Sequence[HomeworkGrade]) -> Iterator[MarkColumn
         yield MarkColumn((titles[lesson], lesson, *others), percents, is_mark=is_mark, name=lesson)
 
 
-def _iter_set_columns(totals: Sequence[Total]) -> Iterator[MarkColumn]:
-    """Yield a column for each set. If it has both lessons and an exam, one for each of the two."""
-    for name in dict.fromkeys(total.grade.lesson for total in totals):
-        own = [total for total in totals if total.grade.lesson == name]
-        headings = (*(total.grade.title for total in own), name)  # a gradebook may have its column already
-        headings += tuple(_iter_former_titles(own))
-        split = [total for total in own if _has_two_numbers(total.lesson_set)]
-        if split:
-            lessons, exams = _split_set(split[0].lesson_set)
-            begun = (total for total in split if total.has_lessons)
-            counts = {total.grade.student: total.outcome.completed for total in begun if total.outcome}
-            percents = {student: 100 * count / len(lessons.lessons) for student, count in counts.items()}
-            yield MarkColumn((f"Lessons completed in {write_title(lessons)}",), percents, len(lessons.lessons))
-            headings = (write_title(exams), *headings)
-        is_mark = any(total.grade.is_mark for total in own)
-        yield MarkColumn(headings, {total.grade.student: total.mark for total in own}, is_mark=is_mark)
+def _build_set_column(totals: Sequence[Total]) -> MarkColumn:
+    """Return the column of one set. If that has both lessons and an exam, it is the exam's."""
+    split = [total.lesson_set for total in totals if _has_two_numbers(total.lesson_set)]
+    exams = [write_title(_gather_part(split[0], is_exam=True))] if split else []
+    headings = (*exams, *(total.grade.title for total in totals), totals[0].grade.lesson, *_iter_former_titles(totals))
+    is_mark = any(total.grade.is_mark for total in totals)
+    return MarkColumn(headings, {total.grade.student: total.mark for total in totals}, is_mark=is_mark)
+
+
+def _find_count_column(totals: Sequence[Total]) -> CountColumn | None:
+    """Return the completed lessons, if the set has both lessons and an exam. Only an assigned one can."""
+    split = [total for total in totals if _has_two_numbers(total.lesson_set)]
+    if not split:
+        return None
+    lessons = _gather_part(split[0].lesson_set, is_exam=False)
+    counts = {total.grade.student: total.outcome.completed for total in split if total.has_lessons and total.outcome}
+    return CountColumn(f"Lessons completed in {write_title(lessons)}", counts, len(lessons.lessons))
 
 
 def _iter_former_titles(totals: Sequence[Total]) -> Iterator[str]:
@@ -241,11 +245,9 @@ def _has_two_numbers(lesson_set: LessonSet) -> bool:
     return len(kinds) > 1 and lesson_set.revision not in MARKED_REVISIONS
 
 
-def _split_set(lesson_set: LessonSet) -> tuple[LessonSet, LessonSet]:
-    """Return the lessons of a set, and its exams."""
-    lessons = tuple(lesson for lesson in lesson_set.lessons if not lesson.is_exam)
-    exams = tuple(lesson for lesson in lesson_set.lessons if lesson.is_exam)
-    return gather_set(lessons, lesson_set.revision), gather_set(exams, lesson_set.revision)
+def _gather_part(lesson_set: LessonSet, *, is_exam: bool) -> LessonSet:
+    """Return the exams of a set, or its other lessons."""
+    return gather_set(tuple(lesson for lesson in lesson_set.lessons if lesson.is_exam == is_exam), lesson_set.revision)
 
 
 def gather_set(lessons: tuple[Lesson, ...], revision: int) -> LessonSet:
@@ -283,20 +285,27 @@ def _count_choices(grades: Sequence[HomeworkGrade], order: Sequence[str]) -> lis
 # Tables ---------------------------------------------------------------------------------------------------------------
 
 
-def list_rows(report: ClassReport, *, has_reasons: bool) -> list[list[str]]:
-    """Return the rows for ``GRADE_COLUMNS`` and ``SET_COLUMNS``."""
-    rows = [_list_cells(grade, "", None, has_reasons) for grade in report.grades]
+def format_percent(percent: float, decimals: int = 2) -> str:
+    """Return a mark without needless zeros."""
+    return f"{round(percent, decimals):g}"
+
+
+def list_rows(report: ClassReport, *, is_for_file: bool) -> list[list[str]]:
+    """Return the rows for ``GRADE_COLUMNS`` and ``SET_COLUMNS``. A file has reasons, and whole percentages."""
+    rows = [_list_cells(grade, "", None, is_for_file) for grade in report.grades]
     for grade, _, outcome, exam_percent, _ in report.totals:
         completed = f"{outcome.completed} of {outcome.lessons}" if outcome and outcome.lessons else ""
-        rows.append(_list_cells(grade, completed, exam_percent, has_reasons))
+        rows.append(_list_cells(grade, completed, exam_percent, is_for_file))
     return rows
 
 
-def _list_cells(grade: HomeworkGrade, completed: str, exam_percent: float | None, has_reason: bool) -> list[str]:
-    result = grade.describe_result() if has_reason else grade.result
+def _list_cells(grade: HomeworkGrade, completed: str, exam_percent: float | None, is_for_file: bool) -> list[str]:
+    result = grade.describe_result() if is_for_file else grade.result
     if grade.verdict == "wrong":
         result = grade.verdict
-    percent, exam = ("" if number is None else f"{number:.0f}" for number in (grade.percent, exam_percent))
+    decimals = 0 if is_for_file else 2
+    numbers = grade.percent, exam_percent
+    percent, exam = ("" if number is None else format_percent(number, decimals) for number in numbers)
     cells = [grade.student, grade.lesson, grade.steps, result, grade.file, grade.help, grade.review, percent]
     return [*cells, completed, exam, TWICE if grade.is_twice else ""]
 
@@ -305,7 +314,7 @@ def write_grades(report: ClassReport) -> str:
     """Return the results as CSV."""
     titles = {lesson.name: lesson.title for lesson in report.lessons}
     grades = (*report.grades, *(total.grade for total in report.totals))
-    listed = zip(list_rows(report, has_reasons=True), grades, strict=True)
+    listed = zip(list_rows(report, is_for_file=True), grades, strict=True)
     rows = ([*cells, grade.title or titles.get(grade.lesson, "")] for cells, grade in listed)
     return _write_csv((*GRADE_COLUMNS, *SET_COLUMNS, TITLE_COLUMN), rows)
 

@@ -10,6 +10,8 @@ from app.course.homework.senders import Sender, iter_senders
 from app.course.students import Student, Words, drop_strokes, has_accents, split_name
 
 FULL_NAME_WORDS: Final = 2
+ROLL_NUMBER: Final = re.compile(r"\d{1,3}")
+"""An ID that another class, or the same list in another order, gives to someone else."""
 
 
 def _drop_numbers(words: Words) -> Words:
@@ -124,6 +126,17 @@ class Roster:
         if len(whole) > 1:
             return [member for member in whole if member in named] or whole
         return whole or partly or [member for member in named if not member.ids]
+
+    def list_disputing(self, author: Student) -> list[Member]:
+        """Return the students whose work it may be, if the name in a personal link contradicts its ID."""
+        found = self.list_authors(author) if author.tags else []
+        named = self.list_namesakes(author.name)
+        named = [member for member in named if is_same_name(member.name, author.name, keeps_accents=True)] or named
+        if not found or any(member in named for member in found):
+            return []
+        keys = (key for member in found for key in member.ids + member.other_keys)
+        matching = (fold_id(key) for key in keys if compute_tag(author.code, key) in author.tags)
+        return [*named, *found] if named or all(map(ROLL_NUMBER.fullmatch, matching)) else []
 
     def find_sender(self, path: Sequence[str]) -> Member | None:
         """Return the student who has uploaded a file, if a platform has named exactly one."""

@@ -45,6 +45,8 @@ class Submission(NamedTuple):
     path: Path | None
     """Where to read the save; None if there is a problem."""
     problem: str = ""
+    is_other_file: bool = False
+    """Whether it is no homework at all, such as a photo."""
 
 
 def find_submissions(paths: Iterable[Path], scratch: Path) -> list[Submission]:
@@ -54,8 +56,8 @@ def find_submissions(paths: Iterable[Path], scratch: Path) -> list[Submission]:
     for path in paths:
         if not path.is_dir():
             submissions = finder.iter_file(path, (path.parent.name, path.name))
-            is_named = Submission((path.parent.name, path.name), None, NO_SAVE)  # reading it says what it is instead
-            found += [entry._replace(path=path, problem="") if entry == is_named else entry for entry in submissions]
+            is_named = _pass_over((path.parent.name, path.name))  # reading it says what it is instead
+            found += [Submission(entry.parts, path) if entry == is_named else entry for entry in submissions]
             continue
         for file in _list_files(path):
             parts = file.relative_to(path).parts
@@ -107,6 +109,10 @@ def _is_archive(name: str, head: bytes) -> bool:
     return head.startswith(ZIP_HEAD) or (name.casefold().endswith(".zip") and not FILE_KIND.search(head))
 
 
+def _pass_over(parts: tuple[str, ...]) -> Submission:
+    return Submission(parts, None, NO_SAVE, is_other_file=True)
+
+
 def _refuse(parts: tuple[str, ...], error: UnreadableArchive) -> Submission:
     check_cause(error, parts[-1])
     advice = ". Unpack it, and use the folder" if isinstance(error, RefusedArchive) else ""
@@ -125,7 +131,7 @@ class Finder:
         if _is_archive(parts[-1], head):
             yield from self._list_archive(path, parts, Allowance(MAX_BYTES, outer))
         else:
-            yield Submission(parts, path) if _is_save(parts[-1], head) else Submission(parts, None, NO_SAVE)
+            yield Submission(parts, path) if _is_save(parts[-1], head) else _pass_over(parts)
 
     def _list_archive(self, path: Path, parts: tuple[str, ...], allowance: Allowance) -> list[Submission]:
         try:
@@ -140,14 +146,14 @@ class Finder:
             check_cause(error, parts[-1])
             return [Submission(parts, None, f"it can't be unpacked: {error.strerror}")]
         found = [submission for entry in entries for submission in unpacked[entry]]
-        is_document = all(entry.problem == NO_SAVE for entry in found) and not parts[-1].casefold().endswith(".zip")
-        return [Submission(parts, None, NO_SAVE)] if is_document or not found else found
+        is_document = all(entry.is_other_file for entry in found) and not parts[-1].casefold().endswith(".zip")
+        return [_pass_over(parts)] if is_document or not found else found
 
     def _unpack(self, entry: ArchiveEntry, parts: tuple[str, ...], allowance: Allowance) -> list[Submission]:
         try:
             head = entry.read_head(HEAD_BYTES)
             if not (_is_archive(parts[-1], head) or _is_save(parts[-1], head)):
-                return [Submission(parts, None, NO_SAVE)]
+                return [_pass_over(parts)]
             if entry.size_bytes > MAX_SAVE_BYTES and not _is_archive(parts[-1], head):
                 return [Submission(parts, None, TOO_LARGE)]
             path = next(self._free_paths)

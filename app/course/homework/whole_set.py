@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterable, Sequence, Set
 from contextlib import suppress
 from functools import partial
-from typing import NamedTuple
 
-from app.course.catalogue import find_known_lesson, list_headings
+from app.course.catalogue import SUFFIX, find_known_lesson, list_headings
+from app.course.homework.codes import KeptCode
 from app.course.homework.grading import HomeworkGrade
 from app.course.homework.questions import OpenQuestion
 from app.course.homework.report import gather_set
@@ -15,16 +15,8 @@ from app.course.syllabus import list_exams
 from chain.errors import ChainroomError
 
 
-class Assigned(NamedTuple):
-    """What was assigned on this computer or in this browser."""
-
-    lessons: frozenset[str]
-    """An exam stands for its tasks."""
-    code: str
-
-
 def recall_set(
-    graded: Sequence[HomeworkGrade], assignments: Sequence[Assigned], find: Callable[[str], Lesson], named: Set[str]
+    graded: Sequence[HomeworkGrade], assignments: Sequence[KeptCode], find: Callable[[str], Lesson], named: Set[str]
 ) -> tuple[LessonSet, str] | None:
     """Return the assigned set whose code the hand-ins have, and that code. Raises OpenQuestion.
 
@@ -48,11 +40,22 @@ def recall_set(
     raise OpenQuestion(cause, "set", candidates=names)
 
 
+def parse_set(names: str) -> LessonSet:
+    """Return the set that a value of ``--set`` names. Raises ChainroomError."""
+    return build_set([name.strip() for name in names.split(",")])
+
+
+def write_set(names: Sequence[str], graded: Sequence[HomeworkGrade]) -> str:
+    """Return the value of ``--set``. A lesson that was assigned from a file is given as that file."""
+    from_files = {grade.lesson for grade in graded if grade.fingerprint}
+    return ",".join(name + SUFFIX if name in from_files else name for name in names)
+
+
 def _list_students(grades: Iterable[HomeworkGrade], code: str) -> set[str]:
     return {grade.student for grade in grades if grade.author.code == code}
 
 
-def _fits(assigned: Assigned, grades: Sequence[HomeworkGrade]) -> bool:
+def _fits(assigned: KeptCode, grades: Sequence[HomeworkGrade]) -> bool:
     """Return whether a set has all work with its code. A stray file with that code doesn't outvote the others."""
     coded = {grade.lesson for grade in grades if grade.author.code == assigned.code}
     others = {grade.student for grade in grades if grade.lesson not in assigned.lessons}

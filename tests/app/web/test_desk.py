@@ -14,7 +14,7 @@ from app.course.homework.questions import OpenQuestion
 from app.course.syllabus import list_exams
 from app.web.desk import Choices, Desk
 from chain.replay import record
-from tests.app.course.homework.homework_files import pack, play_homework, run_grade, write_save
+from tests.app.course.homework.homework_files import do_homework, pack, play_homework, run_grade, write_save
 from tests.helpers.web_lessons import LESSON
 
 pytestmark = pytest.mark.usefixtures("third_edition")
@@ -49,6 +49,11 @@ def test_writes_the_same_files_as_the_command_line(desk: Desk) -> None:
     for kind in ("marks", "grades", "misconceptions"):
         name, content = desk.build_file(kind)
         assert content == Path(name).read_bytes()
+
+
+def test_shows_a_mark_with_two_decimals(desk: Desk) -> None:
+    desk.add_hand_in(("a.json",), do_homework("Ana", steps=1))
+    assert finish(desk)["results"]["rows"][0]["cells"][0]["label"] == "33.33 %"
 
 
 def test_a_whole_unit_goes_by_its_name(desk: Desk) -> None:
@@ -89,9 +94,16 @@ def test_a_problem_stays_in_its_section(desk: Desk) -> None:
     assert view["results"]["accepted"] == 1
 
 
-def test_shows_a_name_as_it_was_read(desk: Desk) -> None:
+def test_makes_no_links_or_marks_until_the_letters_are_certain(desk: Desk) -> None:
     desk.set_list("class.csv", "Ayşe Yılmaz\nÇağla Doğan".encode("cp1254"))
-    assert "windows-1252, which gives “Ayþe Yýlmaz”" in desk.describe()["list"]["notes"][0]
+    desk.choices = Choices(("merkle",), code="k7")
+    desk.add_hand_in(("a.json",), play_homework("Ayşe Yılmaz", "merkle"))
+    view = finish(desk)
+    assert "“Ayþe Yýlmaz”" in view["list"]["letters"]["cause"]
+    assert view.keys().isdisjoint({"links", "results", "marksFiles"})
+    for kind in ("links", "marks", "grades"):
+        with pytest.raises(StorageError, match="step 2"):
+            desk.build_file(kind)
     desk.choices = Choices(("merkle",), encoding="windows-1254", code="k7")
     view = desk.describe()
     assert "“Ayşe Yılmaz”" in view["list"]["notes"][0]

@@ -10,31 +10,32 @@ function Field(label, key, choices, props) {
   return h("label", null, label, h("input", { value: choices[key], oninput, ...PRIVATE, ...props }));
 }
 
-/** Return how to answer a question (app/course/homework/questions.py), and the answers that take one press. */
-function advise({ subjects, candidates }) {
-  if (subjects.includes("set")) {
-    const choose = Button("I assigned only what was handed in", () => chooseAtDesk({ lessons: candidates }));
-    return { advice: "In step 1, choose all that you assigned.", answers: [choose] };
-  }
-  if (!subjects.includes("column")) return { advice: "Enter the right full mark below.", answers: [] };
-  if (subjects.includes("points")) return { advice: "Enter its heading and the full mark below.", answers: [] };
-  const answers = candidates.map((column) => Button(`Use “${column}”`, () => chooseAtDesk({ column })));
-  return { advice: "Choose the column, or enter a heading for a new one below.", answers };
-}
+/** How to answer each subject of a question (app/course/homework/questions.py), and the answers that take one press. */
+const SUBJECTS = {
+  set: {
+    advice: "In step 1, choose all that you assigned.",
+    offer: (lessons) => Button("I assigned only what was handed in", () => chooseAtDesk({ lessons })),
+  },
+  column: {
+    advice: "Choose the column, or enter a heading for a new one below.",
+    offer: (headings) => headings.map((column) => Button(`Use “${column}”`, () => chooseAtDesk({ column }))),
+  },
+  points: { advice: "Enter the full mark below." },
+};
 
-function Question(question) {
-  const { advice, answers } = advise(question);
+function Question({ cause, subjects, candidates }) {
+  const { advice = "", offer = null } = SUBJECTS[subjects[0]] ?? {};
   return h(
     "div",
     { id: "desk-question" },
-    h("p", { class: "caution", role: "alert" }, `${question.cause} ${advice}`),
-    answers.length > 0 && h("div", { class: "row" }, answers),
+    h("p", { class: "caution", role: "alert" }, `${cause} ${advice}`),
+    offer && h("div", { class: "row" }, offer(candidates)),
   );
 }
 
 /** @param {State["desk"]} desk */
 export function Gradebook({ choices, view: { marks, question, problems } }) {
-  const isAsked = Boolean(question && !question.subjects.includes("set"));
+  const isAsked = Boolean(question?.subjects.some((subject) => subject !== "set"));
   return h(
     "div",
     { id: "desk-gradebook" },
@@ -54,7 +55,10 @@ export function Gradebook({ choices, view: { marks, question, problems } }) {
         "div",
         { class: "row" },
         Field("Heading of the mark's column", "column", choices, { placeholder: "the title of the homework" }),
-        Field("Full mark", "points", choices, { inputmode: "decimal", placeholder: "from the list, or 100" }),
+        Field("Full mark", "points", choices, {
+          inputmode: "decimal",
+          placeholder: question ? "" : "from the list, or 100",
+        }),
       ),
     ),
   );

@@ -41,13 +41,35 @@ function NewCode({ choices, view, codeProblem }, label, props = {}) {
   );
 }
 
+function describeOpen({ code, opens }) {
+  const state = opens ? `opened its results on ${opens}` : "has no time for its results";
+  return `The code ${code} ${state}, so any desk shows the solutions.`;
+}
+
+/**
+ * The question before an exam's links are shown again.
+ * @param {State["desk"]} desk
+ */
+function OpenCode(desk) {
+  const question = `${describeOpen(desk.view)} For another class or a resit, make new links.`;
+  return [
+    Sittings(desk.choices),
+    h("p", { id: "desk-open-code", class: "caution", role: "alert" }, question),
+    h("p", { class: "weak" }, "To mark this sitting, go on to the hand-ins."),
+    NewCode(desk, "Make new links", { class: "main" }),
+    Row(Button("Show the old links", () => chooseAtDesk({ reusedCode: desk.view.code }))),
+  ];
+}
+
 /** Says who can see an exam's results. */
-function Opening({ opens, isLocked, hasKey }) {
-  if (!isLocked) {
-    const cause = opens ? `Results opened on ${opens}` : "These links have no time for their results";
-    const advice = `${cause}, so any desk shows the solutions. For a new sitting, make new links below.`;
-    return h("p", { id: "desk-opening", class: "caution" }, advice);
-  }
+function Opening(view) {
+  const { opens, isLocked, hasKey } = view;
+  if (!isLocked)
+    return h(
+      "p",
+      { id: "desk-opening", class: "caution" },
+      `${describeOpen(view)} For a new sitting, make new links below.`,
+    );
   const advice = hasKey
     ? "This page's address has your key, which marks at any time. Bookmark it, and keep it from students."
     : "This desk doesn't have the teacher's key, so it marks the exam only from then on.";
@@ -128,6 +150,7 @@ function buildContent(desk) {
   if (problems.links) return Problem(problems.links);
   if (view.isInDoubt) return Doubts();
   if (namesakes) return Namesakes(namesakes);
+  if (view.hasOpened) return OpenCode(desk);
   if (!classLink)
     return [
       h("p", { class: "weak" }, "If you have sent links already, go on to the hand-ins."),

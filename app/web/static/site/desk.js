@@ -6,6 +6,7 @@ import { OpenedTask } from "./desk-answer.js";
 import { dropHeldKeys } from "./desk-codes.js";
 import { DropZone, FileButton } from "./desk-files.js";
 import { Gradebook, MarksButtons } from "./desk-gradebook.js";
+import { EncodingChooser, LettersQuestion } from "./desk-letters.js";
 import { Links, Scorm } from "./desk-links.js";
 import { Button, download, PRIVATE, Problem, Step } from "./desk-parts.js";
 import { Locked, Misconceptions, Notes, Problems, Results } from "./desk-results.js";
@@ -20,25 +21,16 @@ export const DESK_TITLE = "The teacher's desk";
 const MAX_FILE_BYTES = 500 * 2 ** 20;
 const MAX_LIST_BYTES = 2 ** 20 + 1;
 /** The answers that belong to one class list. */
-const NEW_LIST = { encoding: "", isAccepted: false, isNumbered: false, matches: {}, column: "", points: "" };
-const TYPING_MS = 300;
-const ENCODINGS = {
-  "windows-1252": "Western European",
-  "windows-1250": "Central European",
-  "windows-1251": "Cyrillic",
-  "windows-1253": "Greek",
-  "windows-1254": "Turkish",
-  "windows-1255": "Hebrew",
-  "windows-1256": "Arabic",
-  "windows-1257": "Baltic",
-  cp874: "Thai",
-  gb18030: "Simplified Chinese",
-  big5hkscs: "Traditional Chinese",
-  cp932: "Japanese",
-  cp949: "Korean",
-  "mac-roman": "Western, Mac",
-  cp850: "Western, DOS",
+const NEW_LIST = {
+  encoding: "",
+  reusedCode: "",
+  isAccepted: false,
+  isNumbered: false,
+  matches: {},
+  column: "",
+  points: "",
 };
+const TYPING_MS = 300;
 
 const listNames = ({ lessons, exam }) => [...lessons, ...(exam ? [exam] : [])].map((lesson) => lesson.name);
 const EXAMS = [story.shortPath, ...story.units].flatMap((unit) => unit.exam ?? []);
@@ -134,21 +126,12 @@ async function takeList([{ file }]) {
   call("at_desk", "set_list", file.name, await readBytes(file.slice(0, MAX_LIST_BYTES)));
 }
 
-function Encoding(value) {
-  const onchange = (event) => chooseAtDesk({ encoding: event.target.value });
-  const options = Object.entries(ENCODINGS).map(([name, use]) => h("option", { value: name }, `${name} (${use})`));
-  return h(
-    "label",
-    null,
-    "Encoding",
-    h("select", { value, onchange }, h("option", { value: "" }, "detected"), options),
-  );
-}
-
 /** @param {State["desk"]} desk */
-function ClassList({ pasted, choices, view: { list, problems } }) {
+function ClassList(desk) {
+  const { pasted, choices } = desk;
+  const { list, problems } = desk.view;
   const oninput = (event) => typeList(event.target.value);
-  const isGuessed = Boolean(choices.encoding) || list?.isGuessed;
+  const isGuessed = (Boolean(choices.encoding) || list?.isGuessed) && !list?.letters;
   return Step(
     "desk-class",
     2,
@@ -164,6 +147,7 @@ function ClassList({ pasted, choices, view: { list, problems } }) {
       h("label", null, "Or paste the names", h("textarea", { rows: 3, value: pasted, oninput, ...PRIVATE })),
     ),
     Problem(problems.list),
+    list?.letters && LettersQuestion(list.letters),
     list?.doubts.length > 0 &&
       h(
         "ul",
@@ -171,7 +155,7 @@ function ClassList({ pasted, choices, view: { list, problems } }) {
         list.doubts.map((doubt) => h("li", null, doubt)),
       ),
     list && Notes("How the list was read", list.notes, isGuessed),
-    (isGuessed || Boolean(problems.list)) && Encoding(choices.encoding),
+    (isGuessed || Boolean(problems.list)) && EncodingChooser(desk),
   );
 }
 

@@ -117,7 +117,8 @@ const RECEIVERS = {
     if (store.state.desk.view.hasKey) keepKey(inUse); // the new address may replace the bookmark that has it
     keepCode(lessons, inUse, { code, key });
     chooseAtDesk({ code });
-    if (inUse && store.state.desk.view.classLink) showNotice("These are new links. Send them to those who resit.");
+    if (inUse && store.state.desk.view.code)
+      showNotice(`These are new links. The earlier ones have the code ${inUse}.`);
   },
   deskPackageCode: (code) => keepPackageCode(store.state.desk.choices.lessons, code),
   deskLesson({ name, problem }) {

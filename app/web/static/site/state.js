@@ -45,6 +45,7 @@ export const NEW_DESK = {
   choices: {
     lessons: /** @type {string[]} */ ([]),
     code: "",
+    reusedCode: "",
     encoding: "",
     isAccepted: false,
     isNumbered: false,

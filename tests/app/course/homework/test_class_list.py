@@ -11,6 +11,7 @@ from click.testing import CliRunner, Result
 from app.base.storage.errors import StorageError
 from app.base.storage.paths import get_home
 from app.cli.root import cli
+from app.course.catalogue import find_lessons
 from app.course.homework.class_list import read_class_list
 from app.web.desk import Choices, Desk
 from chain.errors import InvalidInput
@@ -37,6 +38,13 @@ LISTS = {
     "longer headings": "First Name [Required],Last Name [Required]\nAna,Ruiz\nPat,Ruiz\nZoë,Müller",
     "Name as first name": "Surname,Name,Group\nRuiz,Ana,3b\nRuiz,Pat,3b\nMüller,Zoë,3b",
     "an open quote": 'Name;Group\n"Ana Ruiz;3b\nPat Ruiz;3b\nZoë Müller;3b',
+    "a preferred name": "Last name,Preferred name,First name\nRuiz,,Ana\nRuiz,Paddy,Pat\nMüller,,Zoë",
+    "a preferred first name": "Preferred first name,First name,Surname\n,Ana,Ruiz\nPaddy,Pat,Ruiz\n,Zoë,Müller",
+    "a preferred name beside the whole": "Student,Preferred name\nAna Ruiz,Ana\nPat Ruiz,Paddy\nZoë Müller,",
+    "only a preferred name": "Last name,Preferred name\nRuiz,Ana\nRuiz,Pat\nMüller,Zoë",
+    "a German usual name": "Name;Rufname;Vorname\nRuiz;;Ana\nRuiz;Paddy;Pat\nMüller;;Zoë",
+    "only a German usual name": "Name;Rufname\nRuiz;Ana\nRuiz;Pat\nMüller;Zoë",
+    "an unknown word beside ID": "ID;Jina\n1;Ana Ruiz\n2;Pat Ruiz\n3;Zoë Müller",
     "a heading in an unknown language": "Namba;Jina\n1;Ana Ruiz\n2;Pat Ruiz\n3;Zoë Müller",
     "Japanese": "氏名\nAna Ruiz\nPat Ruiz\nZoë Müller",
     "Vietnamese": "Họ và tên\nAna Ruiz\nPat Ruiz\nZoë Müller",
@@ -57,6 +65,22 @@ def write(folder: Path, text: str, encoding: str = "utf-8") -> Path:
 def test_finds_the_name_columns(tmp_path: Path, text: str) -> None:
     found = read_class_list(write(tmp_path, text))
     assert found.students == ("Ana Ruiz", "Pat Ruiz", "Zoë Müller")
+
+
+@pytest.mark.parametrize(
+    "heading",
+    [
+        "Nombre;Primer apellido;Segundo apellido",
+        "Primer nombre;Apellido paterno;Apellido materno",
+        "Nombre;Apellido1;Apellido2",
+        "Nombre;1er apellido;2.º apellido",
+        "First name;Surname;Second surname",
+    ],
+)
+def test_reads_two_surnames(tmp_path: Path, heading: str) -> None:
+    text = f"{heading};Email\nAna;Ruiz;García;a@b.org\nPat;Lo;Paz;p@b.org\nBen;Okafor;;"
+    found = read_class_list(write(tmp_path, text))
+    assert (found.students, found.doubts) == (("Ana Ruiz García", "Pat Lo Paz", "Ben Okafor"), ())
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "cp1252", "mac_roman"])
@@ -127,7 +151,14 @@ def list_students(result: Result) -> list[str]:
     ],
 )
 def test_detects_a_legacy_encoding(tmp_path: Path, encoding: str, names: list[str]) -> None:
-    assert list_students(assign(write(tmp_path, "\n".join(names), encoding))) == names
+    path = write(tmp_path, "\n".join(names), encoding)
+    suggested = re.search(r"add (--encoding) ([\w-]+)", assign(path).stderr).groups()
+    assert list_students(assign(path, *suggested)) == names
+
+
+def test_only_the_letters_of_names_are_asked_about(tmp_path: Path) -> None:
+    path = write(tmp_path, "Name;Remarque\nAna Ruiz;arrivée en été\nBen Okafor;élève très sérieux", "cp1252")
+    assert list_students(assign(path)) == ["Ana Ruiz", "Ben Okafor"]
 
 
 @pytest.mark.parametrize(
@@ -141,10 +172,10 @@ def test_a_wrong_guess_is_shown_and_can_be_corrected(
     tmp_path: Path, encoding: str, names: list[str], shown: str
 ) -> None:
     path = write(tmp_path, "\n".join(names), encoding)
-    for options in ((), ("--csv", "-")):
-        [line] = (line for line in assign(path, *options).stderr.splitlines() if "was read as" in line)
-        assert f"“{shown}”" in line
-        assert "--encoding" in line
+    refused = assign(path)
+    assert (refused.exit_code, refused.stdout) == (1, "")
+    assert f"“{shown}”" in refused.stderr
+    assert not (get_home() / "assignments.json").exists()
     assert list_students(assign(path, "--encoding", encoding)) == names
 
 
@@ -197,6 +228,13 @@ def test_assigned_commands_use_portable_quotes(tmp_path: Path) -> None:
     assert "is called Robert 'Bob' Smith here" in result.stderr
 
 
+def test_a_command_keeps_the_name_of_a_lessons_file(tmp_path: Path) -> None:
+    path = tmp_path / "cost $5.toml"
+    path.write_bytes(find_lessons()["merkle"].read_bytes())
+    [row] = json.loads(CliRunner().invoke(cli, ["lesson", "assign", str(path), "--json"]).stdout)
+    assert f"start '{path}' --code" in row["command"]
+
+
 # Lines that are left out or cut on a guess ----------------------------------------------------------------------------
 
 PLAIN = "Ana Ruiz\n{}\nCem Demir\nDee Lo"
@@ -210,9 +248,15 @@ DOUBTFUL = [
     ("First,Last,Email\nAna,Ruiz,a@example.org\nSukarno,,\nCem,Demir,c@example.org", "Sukarno"),
     ("Name,ID\nAna Ruiz,1001\nKing, Martin\nCem Demir,1003", "Martin"),
     ("Name,ID\n,1002\nAna Ruiz,1001", "1002"),
+    ("First,Last,Login\n,,bokafor\nAna,Ruiz,aruiz", "bokafor"),
+    ("van Dijk\tJan\tnew\nOkafor\tBen\t1002\nDemir\tCem\t1003", "van Dijk"),
+    ("Ine\tnone\nBen\tb@example.org\nCem\tc@example.org", "Ine"),
+    (LISTS["a heading in an unknown language"], "Jina"),
+    ("Name,ID,,Name,ID\nAna Ruiz,1001,,Dana Levi,1004", "repeats the heading “Name”"),
+    ("First name,Surname,First name 2,Surname 2\nAna,Ruiz,Dana,Levi", "repeats the heading “First name 2”"),
 ]
 CLEAR = [
-    *(text for name, text in LISTS.items() if "title" not in name and name != "one line"),
+    *(text for name, text in LISTS.items() if not re.search("title|one line|unknown language", name)),
     'Student,ID,Section,Quiz\n,,,Manual Posting\n  Points Possible,,,10\n"Ruiz, Ana",1,7b,EX\n"Student, Test",2,7b,',
     "Name,ID,Notes\nAna Ruiz,1001,\nSukarno,1002,new this year\nCem Demir,,",
     PLAIN.format("Ben Okafor, 1002"),
@@ -230,26 +274,25 @@ def test_headings_platforms_rows_and_whole_students_are_no_doubts(tmp_path: Path
     assert read_class_list(write(tmp_path, text)).doubts == ()
 
 
-def test_a_script_must_accept_the_reading_once_for_each_code(tmp_path: Path) -> None:
+def test_a_script_must_accept_the_reading_each_time(tmp_path: Path) -> None:
     path = write(tmp_path, PLAIN.format("Ben Okafor 1002"))
     refused = assign(path)
     assert (refused.exit_code, refused.stdout) == (1, "")
     assert "Ben Okafor 1002" in refused.stderr
     assert "add --yes" in refused.stderr
     assert not (get_home() / "assignments.json").exists()
-    assert list_students(assign(path, "--yes")) == list_students(assign(path)) == ["Ana Ruiz", "Cem Demir", "Dee Lo"]
-    assert assign(path, "--resit").exit_code == 1
+    assert list_students(assign(path, "--yes")) == ["Ana Ruiz", "Cem Demir", "Dee Lo"]
+    assert assign(path).exit_code == 1
 
 
-def test_the_desk_asks_for_new_links_only() -> None:
+def test_the_desk_asks_also_with_an_earlier_code() -> None:
     desk = Desk("https://example.org/")
-    desk.choices = Choices(("forks",))
-    code, _ = desk.make_code(None)
     desk.set_list("class.csv", PLAIN.format("Okafor, Ben").encode())
-    desk.choices = Choices(("forks",), code=code)
+    desk.choices = Choices(("forks",), code="k7")
     assert "links" not in desk.describe()
-    for choices in (Choices(("forks",), code=code, is_accepted=True), Choices(("forks",), code="k7")):
-        desk.choices = choices
-        assert desk.describe()["links"]
-        assert desk.describe()["list"]["doubts"]
+    with pytest.raises(StorageError):
+        desk.build_file("links")
+    desk.choices = Choices(("forks",), code="k7", is_accepted=True)
+    assert desk.describe()["links"]
+    assert desk.describe()["list"]["doubts"]
     desk.close()

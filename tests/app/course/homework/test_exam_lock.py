@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 from click.testing import CliRunner, Result
@@ -12,6 +13,7 @@ from click.testing import CliRunner, Result
 from app.base.storage.paths import get_home
 from app.cli.root import cli
 from app.course.exam_lock import CLOCK, find_opening_s, is_key, make_timed_code
+from app.course.homework.codes import read_codes
 from app.course.homework.suspended import Entry
 from app.course.sets import build_set, describe_set
 from app.course.students import Student
@@ -55,12 +57,19 @@ def test_a_new_code_opens_in_a_week_and_stays() -> None:
     assert find_opening_s(get_code(assign("--closes", CLOSES, "--resit"))) == OPENS_S
 
 
-def test_the_same_command_works_after_its_time() -> None:
+def test_once_results_are_open_links_need_a_choice_of_code() -> None:
     code = get_code(assign("--closes", CLOSES))
+    CLOCK.read_s = lambda: OPENS_S - 1
+    assert get_code(assign()) == code
     CLOCK.read_s = lambda: OPENS_S
-    again = assign("--closes", CLOSES)
+    refused = assign("--class", "class.csv", "--csv", "links.csv")
+    assert (refused.exit_code, refused.stdout, Path("links.csv").exists()) == (1, "", False)
+    assert re.search(f"add --resit.*add --code {code}", refused.stderr)
+    again = assign("--closes", CLOSES, "--code", code)
     assert get_code(again) == code
     assert "Results opened on" in again.stderr
+    assert "replaces" not in again.stderr
+    assert f"replaces the saved code {code}" in assign("--resit").stderr
 
 
 @pytest.mark.parametrize(
@@ -93,7 +102,9 @@ def test_only_the_teachers_link_has_the_key() -> None:
 def test_an_older_code_stays_and_has_no_time(code: str) -> None:
     get_home().mkdir(parents=True, exist_ok=True)
     (get_home() / "assignments.json").write_text(json.dumps([{"lessons": EXAM.task_names, "code": code}]), "utf-8")
-    assert get_code(assign()) == code
+    assert f"{code} has no time" in assign().stderr
+    assert assign().exit_code == 1
+    assert get_code(assign("--code", code)) == code
     assert find_opening_s(code) is None
 
 
@@ -101,6 +112,28 @@ def test_links_never_inherit_the_open_code_of_a_package() -> None:
     assert CliRunner().invoke(cli, ["lesson", "scorm", EXAM.name, "--site", "https://example.org/"]).exit_code == 0
     assert find_opening_s(get_code(assign()))
     assert find_opening_s(get_code(assign(name="forks"))) is None
+
+
+def test_links_do_not_replace_the_code_of_a_package() -> None:
+    def read_package() -> list[bytes]:
+        CliRunner().invoke(cli, f"lesson scorm {EXAM.name} --site https://example.org/ --out p.zip --force")
+        with ZipFile("p.zip") as package:
+            return [*map(package.read, package.namelist())]
+
+    package = read_package()
+    code = get_code(assign())
+    assert read_package() == package
+    assert get_code(assign()) == code
+    package_code = read_codes()[0].code
+    run_grade({"a.json": play_homework(Student("Ana Ruiz", package_code).write(), TASK)}, "")
+    assert "not counted" in Path("grades.csv").read_text("utf-8")
+
+
+def test_a_code_that_a_student_has_made_up_enters_no_command() -> None:
+    files = {"a.json": play_homework(Student("Ana Ruiz", "$(id)").write(), TASK)}
+    printed = run_grade(files, CLASS, "--code", "k7").stderr
+    assert "doesn't count" in printed
+    assert "--code" not in printed
 
 
 def test_a_students_list_says_when_but_a_hosts_never_waits() -> None:
@@ -210,6 +243,18 @@ def test_an_edited_time_unlocks_nothing(desk: Desk) -> None:
     content = play_homework(Student("Ana", code).write(), TASK)
     hand_in(desk, {"a.json": content.replace(str(OPENS_S).encode(), str(NOW_S).encode())})
     assert "is rejected" in desk.describe()["results"]["problems"][0]["text"]
+
+
+def test_the_links_of_an_open_exam_are_shown_only_on_request(desk: Desk) -> None:
+    code, _ = make_timed_code(OPENS_S)
+    desk.choices = Choices((EXAM.name,), code=code)
+    assert "classLink" in desk.describe()
+    CLOCK.read_s = lambda: OPENS_S
+    assert "classLink" not in desk.describe()
+    desk.choices = Choices((EXAM.name,), code=code, reused_code=code)
+    assert "classLink" in desk.describe()
+    desk.choices = Choices((EXAM.name,), code="k7", reused_code=code, assignments=(((EXAM.name,), "k7"),))
+    assert "classLink" not in desk.describe()
 
 
 def test_only_an_exam_needs_a_time(desk: Desk) -> None:

@@ -70,35 +70,46 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("text", LISTS.values(), ids=LISTS)
 def test_fills_in_only_the_marks(text: str) -> None:
-    grade_class(choose(text, 0))
+    grade_class(choose(text, 0), *(("--points", "100") if "(Real)" in text else ()))
     assert Path("class-marks.csv").read_bytes().decode() == choose(text, 1)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-be", "cp1252", "mac-roman"])
 def test_keeps_the_encoding_and_the_decimal_comma(encoding: str) -> None:
     text = "Name;Vorname«|;Übung»\r\nRuiz;Ana«|;4»\r\nMüller;Zoë«|;1,33»\r\n"
-    chosen = ("--encoding", encoding) if encoding == "mac-roman" else ()  # too short to be guessed
+    chosen = ("--encoding", encoding) if not encoding.startswith("utf") else ()
     grade_class(choose(text, 0).encode(encoding), "--column", "Übung", "--points", "4", "--marks", "out.csv", *chosen)
     assert Path("out.csv").read_bytes() == choose(text, 1).encode(encoding)
 
 
 def test_a_heading_that_the_encoding_lacks_loses_no_letter() -> None:
-    result = grade_class("Name\nAna Ruiz\nZoë Müller\n".encode("cp1252"), "--column", "Оценка")
+    result = grade_class("Name\nAna Ruiz\nZoë Müller\n".encode("cp1252"), "--column", "Оценка", "--encoding", "cp1252")
     assert Path("class-marks.csv").read_bytes() == "Name,Оценка\nAna Ruiz,100\nZoë Müller,33.33\n".encode("utf-8-sig")
     assert "its file is in UTF-8" in result.stderr
 
 
 def test_a_wrong_guess_leaves_the_cells_as_they_were() -> None:
-    text = "Name,Forks\nAna Ruiz,«|100»\nAyşe Yılmaz,\nÇağla Doğan,\n"
+    text = "Name,Tutor,Forks /100\nAna Ruiz,Ayşe Yılmaz,«|100»\nBen Okafor,Çağla Doğan,\n"
     result = grade_class(choose(text, 0).encode("cp1254"))
     assert "Ayşe" not in result.stderr
     assert Path("class-marks.csv").read_bytes() == choose(text, 1).encode("cp1254")
 
 
+def test_writes_nothing_while_the_letters_of_a_name_are_a_guess() -> None:
+    result = grade_class("Name\nAna Ruiz\nZoë Müller\n".encode("cp1252"))
+    assert (result.exit_code, "--encoding" in result.stderr) == (1, True)
+    assert {path.name for path in Path().iterdir()} == {"all.zip", "class.csv"}
+
+
+def test_the_printed_table_has_decimals_and_its_file_has_none() -> None:
+    assert grade_class("").stdout.splitlines()[-1].endswith(" 33.33")
+    assert ",33," in Path("grades.csv").read_text("utf-8")
+
+
 def test_names_replaced_marks() -> None:
     assert (
         "replaces 1 mark in the list: Zoë Müller had 80"
-        in grade_class("Name,Forks\nAna Ruiz,100\nZoë Müller,80").stderr
+        in grade_class("Name,Forks /100\nAna Ruiz,100\nZoë Müller,80").stderr
     )
 
 

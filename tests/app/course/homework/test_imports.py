@@ -4,7 +4,6 @@ import re
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from time import time
 from typing import NamedTuple
 
 import pytest
@@ -62,7 +61,7 @@ EXPORTS = {
     ),
     "Moodle's gradebook in German, without the item": Export(
         "Vorname;Nachname;E-Mail-Adresse;Zuletzt aus diesem Kurs geladen",
-        f"{{first}};{{last}};{{id}}@example.org;{time():.0f}",
+        "{first};{last};{id}@example.org;1300000000",
         INTO_GRADEBOOK,
         100,
     ),
@@ -127,7 +126,8 @@ def test_only_our_marks_differ_also_after_late_work(export: Export) -> None:
     grades = build_grades("Forks")
     for student, steps, share in (("1", 2, 1), ("2", 1, 1 / 3)):
         expected = grades | {(student, "Forks"): round(share * export.full_mark, 2)}
-        result = run_grade({"a.json": do_homework(" ".join(NAMES[student]), steps)}, export.write())
+        points = ("--points", "100") if ": Forks (" in export.heading else ()  # Moodle exports no item's maximum
+        result = run_grade({"a.json": do_homework(" ".join(NAMES[student]), steps)}, export.write(), *points)
         assert result.exit_code == 0, result.output
         assert upload(export, grades) == expected
 
@@ -146,6 +146,17 @@ def test_columns_with_different_students_get_their_own_files_until_they_have_the
     run_grade(files | {"late": do_homework("Ben Okafor", lesson="partition")}, CANVAS.write())
     assert [path.name for path in Path().glob("class-marks*.csv")] == ["class-marks.csv"]
     assert upload(CANVAS, {**before}) == before | ours | {("2", "Network partitions"): 0}
+
+
+@pytest.mark.usefixtures("third_edition")
+@pytest.mark.parametrize("name", ["Moodle's worksheet", "Moodle's worksheet in Japanese"])
+def test_a_worksheet_loses_all_comments_and_its_zeros_are_named(name: str) -> None:
+    export = EXPORTS[name]
+    export = export._replace(heading=f"{export.heading},Marker 1 comment", row=f"{export.row},old")
+    result = run_grade({"a.json": do_homework("Ana Ruiz"), "b.json": do_homework("Ben Okafor", 0)}, export.write())
+    heading, _, ben = read_rows(Path("class-marks.csv").read_bytes())
+    assert (heading, ben[4]) == (export.heading.split(",")[:-2], "0")
+    assert "enter it by hand for Ben Okafor\n" in result.stderr
 
 
 def test_a_resit_counts_no_lessons_for_someone_who_handed_in_none() -> None:

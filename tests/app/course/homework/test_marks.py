@@ -274,7 +274,7 @@ def test_a_code_that_cannot_be_kept_stops_neither_links_nor_marks(trouble: str, 
 def test_a_gradebook_column_is_found_by_an_earlier_title_unless_it_has_the_present_one() -> None:
     files = {"a.json": play_homework("Ben", "need-a-chain")}
     for headings, row in (("Private blockchains", "Ben,100"), ("Private blockchains,need-a-chain", "Ben,,100")):
-        run_grade(files, f"Name,{headings}\nBen{',' * len(headings.split(','))}\n", "--force")
+        run_grade(files, f"Name,{headings}\nBen{',' * len(headings.split(','))}\n", "--force", "--points", "100")
         assert Path("class-marks.csv").read_text("utf-8").splitlines() == [f"Name,{headings}", row]
 
 

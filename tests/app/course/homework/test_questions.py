@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from app.cli.root import cli
-from app.course.catalogue import find_lessons
+from app.course.catalogue import find_lesson, find_lessons
 from app.course.homework.assignment import parse_student
 from app.course.syllabus import list_exams
 from tests.app.course.homework.homework_files import play_homework, run_grade
@@ -57,8 +57,13 @@ def read_advice(result: Result) -> str:
 )
 def test_a_doubtful_column_is_filled_only_once_it_is_named(class_list: str, row: str) -> None:
     option = re.search(r'--column "[^"]+"', read_advice(grade_ana(class_list)))[0]
-    assert grade_ana(class_list, *shlex.split(option)).exit_code == 0
+    points = () if "Bestwertung" in class_list else ("--points", "100")
+    assert grade_ana(class_list, *shlex.split(option), *points).exit_code == 0
     assert read_marks().splitlines()[1] == row
+
+
+def test_a_shell_leaves_a_suggested_heading_alone() -> None:
+    assert "--column '$HOME: Merkle trees'" in read_advice(grade_ana("Name,$HOME: Merkle trees\nAna,55\n"))
 
 
 def test_another_heading_leaves_a_guessed_column_alone() -> None:
@@ -111,8 +116,25 @@ def test_asks_for_a_maximum_that_a_heading_may_state(heading: str) -> None:
     assert read_marks().splitlines()[1] == "Ana,20"
 
 
-def test_asks_for_the_maximum_of_a_column_with_marks_above_the_usual_one() -> None:
-    assert "Add --points" in read_advice(grade_ana("Name,Merkle trees\nAna,\nBen,140\n"))
+@pytest.mark.parametrize(
+    "class_list",
+    [
+        "Name,Merkle trees\nAna,\n",
+        "Name,Merkle trees\nOut of,20\nAna,\n",
+        "Points,20\nName,Merkle trees\nAna,\n",
+        "Name,Email,Assignment: Merkle trees (Real)\nAna,a@b.org,-\n",
+    ],
+)
+def test_asks_for_the_maximum_of_a_column_that_states_none(class_list: str) -> None:
+    assert "Add --points" in read_advice(grade_ana(class_list))
+    grade_ana(class_list, "--points", "20")
+    assert read_marks().endswith(",20\n")
+
+
+def test_the_answer_for_one_column_leaves_another_its_own_maximum() -> None:
+    files = {f"{lesson}.json": play_homework("Ana", lesson) for lesson in ("merkle", "coins")}
+    run_grade(files, f"Name,Merkle trees /20,{find_lesson('coins').title}\nAna,,\n", "--points", "10")
+    assert read_marks().endswith("Ana,20,10\n")
 
 
 def test_refuses_more_points_than_the_list_allows() -> None:

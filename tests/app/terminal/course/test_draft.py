@@ -24,7 +24,11 @@ async def test_a_run_with_bookmarks_becomes_a_lesson_that_can_be_played(tmp_path
         Bookmark(begins[1], "bookmark 2"),
     )
     Saves(tmp_path / "saves").write("money", record(played.session.simulation, marks))
-    drafted = CliRunner().invoke(cli, ["lesson", "draft", "money"])
+    assert "--with-notes" in CliRunner().invoke(cli, ["lesson", "draft", "money"]).stderr
+    [path] = (tmp_path / "lessons").glob("*.toml")
+    assert "faucet?" not in path.read_text("utf-8")
+    path.unlink()
+    drafted = CliRunner().invoke(cli, ["lesson", "draft", "money", "--with-notes"])
     assert drafted.exit_code == 0
     assert "contains 1 speaker note," in drafted.stderr
     checked = CliRunner().invoke(cli, ["lesson", "check", "money-draft"])
