@@ -71,7 +71,7 @@ class ListTable(NamedTuple):
         return self._encode(_write_row(row, changes.get(row.line, {}), columns) for row in rows)
 
     def _encode(self, rows: Iterable[str]) -> bytes:
-        mark = _MARK if self.text.startswith(_MARK) else ""
+        mark = _MARK if self.text[:1] == _MARK else ""
         return self.source.encode(mark + "".join(rows))
 
 
