@@ -14,7 +14,7 @@ from app.base.storage.atomic import read_whole
 from app.base.storage.errors import StorageError
 from app.base.storage.list_encoding import SAVE_AS_UTF_8, ListText, decode_list
 from app.base.storage.list_rows import WrittenRow, choose_delimiter, find_named_delimiter, split_line, split_rows
-from app.base.storage.texts import find_path
+from app.base.storage.texts import find_path, to_plain_lines
 from app.base.text import clean
 
 LIMIT_BYTES: Final = 1024 * 1024
@@ -87,7 +87,7 @@ def parse_table(data: bytes, name: str, encoding: str = "", remedy: str = SAVE_A
     source = decode_list(data, name, encoding, remedy)
     if len(source.text.splitlines()) > MAX_LINES:
         raise StorageError(f"{name} has more than {MAX_LINES:,} lines. Remove the empty ones, or split it by class")
-    text = source.text.removeprefix(_MARK)
+    text = to_plain_lines(source.text)
     try:
         delimiter = choose_delimiter(text)
         rows = [ListRow(row.line, row.last_line, _tidy_cells(row)) for row in _split(text, delimiter)]
