@@ -335,7 +335,7 @@ class Desk:
             chosen=chosen,
             decisions=Decisions({self._read_code()} - {""}, matches=self.choices.matches),
             target=target,
-            assignments=self._list_assignments(),
+            assignments=() if chosen else self._list_assignments(),  # with its lessons, the page chooses a code
             find_lesson=self._find_lesson,
             keys=self.choices.keys,
         ).compute()

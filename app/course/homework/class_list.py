@@ -214,7 +214,7 @@ def _keep_students(
     needed = columns[:2]  # not everyone has a second surname
     whole = [row for row, _ in named if all(map(row.get, needed))]
     has_mail = 2 * sum("@" in "".join(row.cells) for row in whole) > len(whole)
-    points_line = next((row.line for row, _ in named if row.get(0) == CANVAS_POINTS), 0)
+    points_line = next((row.line for row, _ in named if CANVAS_POINTS in row.cells), 0)
     kept: list[tuple[ListRow, str]] = []
     for row, name in named:
         lacks_part = bool(whole) and not all(map(row.get, needed))

@@ -65,8 +65,9 @@ class Marking(NamedTuple):
         """Unless the teacher has named a code, a set counts with its saved one."""
         decisions = self.decisions
         if chosen:
-            saved = {recalled_code or find_code(self.assignments, chosen)} - {""}
-            decisions = decisions._replace(codes=decisions.codes or saved, kept={})
+            decisions = decisions._replace(kept={})
+        if chosen and self.assignments and not decisions.codes:
+            decisions = decisions._replace(codes={recalled_code or find_code(self.assignments, chosen)} - {""})
         lock = Lock(self.graded, self.keys)
         decisions = decisions._replace(kept={**decisions.kept, **lock.find_sittings()})
         shown = lock.list_shown(has_list=self.class_list is not None)

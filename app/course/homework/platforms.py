@@ -28,10 +28,11 @@ MOODLE_GRADE: Final = re.compile(r"-|\d+\.\d+")
 MOODLE_EXPORTED: Final = "Last downloaded from this course"
 FIRST_TIME_S: Final = 10**9
 LAST_TIME_S: Final = 2**31
-GRADE_TIME: Final = "last modified (grade)"
 IDENTIFIER: Final = re.compile(r"(\D+)\d+")
 """Such as ``Participant 101``, in any language."""
 TIME: Final = re.compile(r"(?=.*\d{4}\D).*\d\D{1,2}\d\d.*")
+GRADE_TIME: Final = "last modified (grade)"
+IMPORTED: Final = ("identifier", "grade", "maximum grade", GRADE_TIME)
 WORKSHEET_COLUMNS: Final = 7
 """The least number of columns in Moodle's grading worksheet."""
 
@@ -181,6 +182,9 @@ def _list_feedback(titles: Sequence[str], times: Sequence[int]) -> range:
     The headings of times have brackets, in any language. The importer needs them, whatever they hold.
     """
     if GRADE_TIME in titles:
-        return range(titles.index(GRADE_TIME) + 1, len(titles))
-    bracketed = [column for column, title in enumerate(titles) if re.search(r"[(（]", title)]
-    return range(max((*times, *bracketed)) + 1, len(titles)) if times else range(0)
+        needed = [column for column, title in enumerate(titles) if title in IMPORTED]  # wherever they were moved
+    elif times:
+        needed = [*times, *(column for column, title in enumerate(titles) if re.search(r"[(（]", title))]
+    else:
+        return range(0)
+    return range(max(needed) + 1, len(titles))

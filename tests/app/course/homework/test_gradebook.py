@@ -21,6 +21,10 @@ LISTS = {
     "Moodle's worksheet with its columns rearranged": (
         "MAXIMUM GRADE,Full name,GRADE,Room\n6,Ana Ruiz,«|6»,12\n6,Zoë Müller,«|2»,12\n"
     ),
+    "Moodle's worksheet with its time first": (
+        "Last modified (grade),Maximum grade,Grade,Full name,Identifier\n"
+        "-,6,«|6»,Ana Ruiz,Participant 1\n-,6,«|2»,Zoë Müller,Participant 2\n"
+    ),
     "Moodle's worksheet in German": (
         'ID,"Vollständiger Name",Status,Bewertung,Bestwertung,"Bewertung kann geändert werden",Geändert\n'
         'Teilnehmer/in101,"Ana Ruiz",Abgegeben,«|20»,"20,00",Ja,-\n'

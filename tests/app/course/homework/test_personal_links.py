@@ -53,9 +53,9 @@ def test_counts_only_if_the_name_does_not_contradict_the_id(name: str, key: str,
     assert ("--match" in result.stderr) == (not owner)
 
 
-@pytest.mark.parametrize("folder", ["", "Ana Ruiz_7_assignsubmission_file/", "Cem Demir_8_assignsubmission_file/"])
-def test_a_borrowed_link_changes_no_mark_until_it_is_matched(folder: str) -> None:
-    files = {"a.json": hand_in("Ana Ruiz", "1001", steps=1), f"{folder}c.json": hand_in("Cem Demir", "1001")}
+@pytest.mark.parametrize("upload", ["", "Ana Ruiz_7_assignsubmission_file/", "Cem Demir_8_assignsubmission_file/"])
+def test_a_borrowed_link_changes_no_mark_until_it_is_matched(upload: str) -> None:
+    files = {"a.json": hand_in("Ana Ruiz", "1001", steps=1), f"{upload}c.json": hand_in("Cem Demir", "1001")}
     class_list = "ID,Name\n1001,Ana Ruiz\n1003,Cem Demir\n"
     printed = run_grade(files, class_list).stderr
     assert read_marks() == {"Ana Ruiz": "33.33"}
