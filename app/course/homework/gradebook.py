@@ -160,7 +160,7 @@ class _Gradebook:
             points = target.points or read_maximum(target.column) or DEFAULT_POINTS
         percents = self.list_marks(column.percents)
         marks = {student: round(points * percent / 100, 2) for student, percent in percents.items()}
-        found, heading = self._place(found, target.column or column.headings[0], column.describe(points), points)
+        found, heading = self._open_column(found, target.column or column.headings[0], column.describe(points), points)
         self._marks.append(self._write(found, heading, marks))
         zeros = [student for student, mark in marks.items() if mark == 0]
         if zeros and self._platform.grade:
@@ -172,13 +172,15 @@ class _Gradebook:
         _, found = find_column(self._sheet, self._platform, [column.heading]) or ("", None)
         stated = find_maximum(self._sheet, self._platform, found.column) if found else None
         points = stated or column.lessons
-        found, heading = self._place(found, column.heading, "the count so far", points)
+        found, heading = self._open_column(found, column.heading, "the count so far", points)
         for student, count in counts.items():
             earlier = parse_number(self._sheet.rows[student].get(found.column)) or 0
             counts[student] = max(round(points * count / column.lessons, 2), earlier)
         self._counts.append(self._write(found, heading, counts))
 
-    def _place(self, found: FoundColumn | None, title: str, content: str, points: float) -> tuple[FoundColumn, str]:
+    def _open_column(
+        self, found: FoundColumn | None, title: str, content: str, points: float
+    ) -> tuple[FoundColumn, str]:
         """Return the column that was found, or else a new one, and its heading. Note what it has."""
         has = f"has {content}, out of {self._format(points)}"
         if found:

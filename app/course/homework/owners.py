@@ -75,10 +75,10 @@ class _Labels:
     def list_names(self, key: Hashable, name: str) -> list[str]:
         """Return what a hand-in is called: best with a letter, since “Alex Kim [2]” suggests “Alex Kim 2”."""
         label = self.give(key, name)
-        place = self._labels[drop_shell_signs(name)].index(label)
-        repeats, letter = divmod(place, len(ascii_uppercase))
+        index = self._labels[drop_shell_signs(name)].index(label)
+        repeats, letter = divmod(index, len(ascii_uppercase))
         lettered = f"{name} [file {ascii_uppercase[letter] * (repeats + 1)}]"
-        if place:
+        if index:
             return [lettered, label]
         return [name] if label == name else [lettered, label, name]
 

@@ -107,7 +107,7 @@ def test_writes_nothing_while_the_letters_of_a_name_are_a_guess() -> None:
 
 def test_the_printed_table_has_decimals_and_its_file_has_none() -> None:
     assert grade_class("").stdout.splitlines()[-1].endswith(" 33.33")
-    assert ",33," in Path("grades.csv").read_text("utf-8")
+    assert ',"33",' in Path("grades.csv").read_text("utf-8")
 
 
 def test_names_replaced_marks() -> None:

@@ -149,7 +149,7 @@ def test_columns_with_different_students_get_their_own_files_until_they_have_the
 
 
 @pytest.mark.usefixtures("third_edition")
-@pytest.mark.parametrize("name", ["Moodle's worksheet", "Moodle's worksheet in Japanese"])
+@pytest.mark.parametrize("name", ["Moodle's worksheet", "Moodle's worksheet in German, without decimals"])
 def test_a_worksheet_loses_all_comments_and_its_zeros_are_named(name: str) -> None:
     export = EXPORTS[name]
     export = export._replace(heading=f"{export.heading},Marker 1 comment", row=f"{export.row},old")
