@@ -25,7 +25,7 @@ from app.base.storage.file_names import remove_suffix
 from app.base.storage.texts import read_text
 from app.course.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known
 from app.course.editions import find_present_revision
-from app.course.exam_lock import describe_opening, find_opening_s, is_key, is_locked, make_timed_code
+from app.course.exam_lock import describe_opening, has_opened, is_key, is_locked, make_timed_code
 from app.course.homework.assignment import parse_code
 from app.course.homework.class_list import ClassList, read_class_list
 from app.course.homework.class_results import Decisions
@@ -287,17 +287,12 @@ class Desk:
             "isLocked": is_locked(code),
             "hasKey": any(is_key(key, code) for key in self.choices.keys),
         }
-        if chosen.has_tasks and self._has_opened(code) and code != self.choices.reused_code:
+        if chosen.has_tasks and has_opened(code) and code != self.choices.reused_code:
             return sitting | {"hasOpened": True}
         link = partial(write_set_link, self._site, chosen)
         members = class_list.members if class_list else ()
         links = [(member.label, link(member.assign(code).write())) for member in members]
         return sitting | {"classLink": link(Student("", code).write()), "links": links or None}
-
-    def _has_opened(self, code: str) -> bool:
-        """Return whether the time of a code has passed, or this browser has saved it without one."""
-        is_saved = any(code == saved for _, saved in self.choices.assignments)
-        return not is_locked(code) and (is_saved or find_opening_s(code) is not None)
 
     def _list_graded(self) -> list[HomeworkGrade]:
         return [self._graded[index] for index in range(len(self._submissions))]

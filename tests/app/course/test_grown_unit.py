@@ -88,7 +88,8 @@ def test_its_former_lessons_still_find_the_column_of_the_unit(saves: Saves) -> N
     """A bookmark of the desk names the lessons, and not the unit."""
     with as_released():
         files = hand_in_channel(assign(), saves)
-    result = run_grade(files, "Name,Quiz,Scaling\nAna,7,\n", "--set", ",".join(FORMER), "--marks", "marks.csv")
+    options = "--set", ",".join(FORMER), "--marks", "marks.csv", "--points", "100"
+    result = run_grade(files, "Name,Quiz,Scaling\nAna,7,\n", *options)
     assert result.exit_code == 0, result.output
     assert read_table("marks.csv") == [{"Name": "Ana", "Quiz": "7", "Scaling": "50"}]
 

@@ -62,7 +62,7 @@ def test_an_earlier_marks_file_may_be_the_class_list() -> None:
     first = Path("class-marks.csv").read_bytes()
     Path("ana.zip").unlink()
     add_ben()
-    grade("--class", "class-marks.csv")
+    grade("--class", "class-marks.csv", "--points", "100")
     assert Path("class-marks.csv").read_bytes() == first
     assert Path("class-marks-marks.csv").read_text("utf-8") == "Name,Merkle trees\nAna,100\nBen,100\n"
 

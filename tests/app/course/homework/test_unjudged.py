@@ -3,7 +3,6 @@
 import csv
 import io
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
@@ -19,7 +18,7 @@ from tests.helpers.idle_homework import LESSON, play
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 
-CLASS = "Name,Start\nAna,55\nBen,\n"
+CLASS = "Name,Start /100\nAna,55\nBen,\n"
 LONG_S = 1500
 
 
@@ -55,9 +54,9 @@ def test_the_gradebook_keeps_its_cell_until_a_larger_budget_judges_the_run():
     output = run_grade(files, CLASS).output
     assert f"Ana gets no mark while “Start” is not judged: {TOO_MUCH}" in output
     assert "--budget" in output
-    assert Path("class-marks.csv").read_text() == "Name,Start\nAna,55\nBen,100\n"
+    assert Path("class-marks.csv").read_text() == "Name,Start /100\nAna,55\nBen,100\n"
     run_grade(files, CLASS, "--budget", "2", "--force")
-    assert Path("class-marks.csv").read_text() == "Name,Start\nAna,100\nBen,100\n"
+    assert Path("class-marks.csv").read_text() == "Name,Start /100\nAna,100\nBen,100\n"
 
 
 def test_a_set_with_such_a_run_has_no_total(monkeypatch):
@@ -79,8 +78,7 @@ def test_only_another_save_with_the_full_mark_counts_instead(is_solved, row):
     ("typed", "row"), [("y\n", ("done", "100")), ("n\n", ("not judged", "")), ("", ("not judged", ""))]
 )
 def test_a_terminal_asks_whether_to_go_on(typed, row, monkeypatch):
-    terminal = SimpleNamespace(isatty=lambda: True)
-    monkeypatch.setattr(lesson_grade, "sys", SimpleNamespace(stdin=terminal, stderr=terminal))
+    monkeypatch.setattr(lesson_grade, "can_ask", lambda: True)
     Path("a.json").write_bytes(play("Ana", LONG_S))
     assert "Continue without a limit?" in CliRunner().invoke(cli, ["lesson", "grade", "a.json"], input=typed).output
     assert read_marks() == [("start", *row)]
