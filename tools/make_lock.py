@@ -6,6 +6,8 @@ usage: python tools/make_lock.py           takes a few minutes, since pip resolv
 
 import sys
 from collections import defaultdict
+from collections.abc import Iterator
+from itertools import product
 
 from check_wheels import LOCK, PYTHONS, SYSTEMS, find_wheels, read_requirements
 from packaging.utils import canonicalize_name
@@ -15,29 +17,39 @@ HEAD = """\
 # Every package of chainroom, its tests and its extras, for all Pythons and systems: pip install -c requirements.lock …
 # Written by tools/make_lock.py, checked by tools/check_wheels.py.
 """
+USUAL_SYSTEM = "Linux x86-64"
+"""Its versions are everyone's, except where a system needs an older one."""
 
 
-def find_common_versions(requirements: list[str], python: str, *options: str) -> dict[str, str]:
-    """Return each package's oldest version among the systems, since a package that bounds it may not be on all."""
-    versions = defaultdict(list)
-    for system in SYSTEMS:
-        for name, version in find_wheels(requirements, python, system, *options).items():
-            versions[canonicalize_name(name)].append(version)
-    return {name: min(found, key=Version) for name, found in versions.items()}
+def find_versions(*options: str) -> dict[str, dict[str, Version]]:
+    """Return each package's version on each system. It is the oldest that one of the Pythons needs there."""
+    requirements = read_requirements("test", "fast", "cluster")
+    versions: dict[str, dict[str, Version]] = defaultdict(dict)
+    for python, system in product(PYTHONS, SYSTEMS):
+        for name, written in find_wheels(requirements, python, system, *options).items():
+            by_system = versions[canonicalize_name(name)]
+            version = Version(written)
+            by_system[system] = min(version, by_system.get(system, version))
+    return versions
+
+
+def iter_lines(name: str, by_system: dict[str, Version]) -> Iterator[str]:
+    """Yield a package's usual version, and one for each system that needs an older one."""
+    usual = by_system.get(USUAL_SYSTEM, min(by_system.values()))
+    older = {SYSTEMS[system][:2]: version for system, version in by_system.items() if version < usual}
+    if not older:
+        yield f"{name}=={usual}"
+        return
+    elsewhere = [f'(sys_platform != "{platform}" or platform_machine != "{machine}")' for platform, machine in older]
+    yield f"{name}=={usual}; {' and '.join(elsewhere)}"
+    for (platform, machine), version in older.items():
+        yield f'{name}=={version}; sys_platform == "{platform}" and platform_machine == "{machine}"'
 
 
 def main(*options: str) -> None:
-    """Resolve the versions for each Python and system, with markers where Pythons need different ones."""
-    requirements = read_requirements("test", "fast", "cluster")
-    pythons: dict[str, dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
-    for python in PYTHONS:
-        for name, version in find_common_versions(requirements, python, *options).items():
-            pythons[name][version].append(python)
-    lines = [
-        f"{name}=={version}" + (f'; python_version in "{" ".join(found)}"' if len(versions) > 1 else "")
-        for name, versions in sorted(pythons.items())
-        for version, found in versions.items()
-    ]
+    """Resolve the versions for each Python and system, and write them."""
+    versions = find_versions(*options)
+    lines = [line for name in sorted(versions) for line in iter_lines(name, versions[name])]
     LOCK.write_text(HEAD + "\n".join(lines) + "\n", encoding="utf-8")
 
 

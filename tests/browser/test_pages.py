@@ -28,7 +28,7 @@ MAX_DOWNLOAD_BYTES = 17_000_000
 MAX_FILES = 1000
 MAX_FILE_BYTES = 25 << 20
 """What Cloudflare Pages accepts by drag and drop, which docs/browser.md recommends."""
-AXE = "axe-core@4.14.1"
+AXE = "axe-core@4.14.2"
 FIND_VIOLATIONS = """async () => (await axe.run({ exclude: "#terminal" })).violations
   .filter(({ impact }) => ["serious", "critical"].includes(impact))
   .flatMap(({ id, nodes }) => nodes.map((node) => ({ id, ...node })))

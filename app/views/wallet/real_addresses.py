@@ -16,8 +16,8 @@ WHY_EMPTY: Final = (
     "The coins are still at the address that received them."
 )
 MISSING: Final = (
-    "These addresses need the bip-utils package, which comes only with Python 3.13. “Systems” in the manual says how "
-    "to switch."
+    "These addresses need the bip-utils package, which comes only with Python 3.14, and not on Windows on ARM. "
+    "“Systems” in the manual says how to switch."
 )
 
 

@@ -17,6 +17,10 @@ from chain.errors import ChainroomError
 P: Final = 0x1A0111EA397FE69A4B1BA7B6434BACD764774B84F38512BF6730D2A0F6B0F6241EABFFFEB153FFFFB9FEFFFFFFFFAAAB
 N: Final = 0x73EDA753299D7D483339D80809A1D80553BDA402FFFE5BFEFFFFFFFF00000001
 """The field's prime, and the order of the groups."""
+MISSING: Final = (
+    "the precompiles 10 to 17 need the package py-arkworks-bls12381, which comes with Python 3.14. "
+    "“Systems” in the manual says how to switch"
+)
 _ELEMENT_BYTES: Final = 64
 """Size of a field element in the input. Its first 16 bytes are zero."""
 _PADDING: Final = bytes(16)
@@ -75,7 +79,7 @@ def _load(name: str) -> Any:
     try:
         import py_arkworks_bls12381
     except ImportError:
-        raise ChainroomError("the precompiles 10 to 17 need the package py-arkworks-bls12381") from None
+        raise ChainroomError(MISSING) from None
     return getattr(py_arkworks_bls12381, name)
 
 

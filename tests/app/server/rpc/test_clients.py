@@ -13,7 +13,7 @@ from websockets.sync.client import connect
 from chain.crypto.keccak import compute_keccak
 
 PACKAGES = (
-    *("viem@2.58.13", "abitype@1.2.3", "ox@0.16.4", "@noble/curves@1.9.1", "@noble/hashes@1.8.0"),
+    *("viem@2.58.24", "abitype@1.2.3", "ox@0.16.9", "@noble/curves@1.9.1", "@noble/hashes@1.8.0"),
     *("@noble/post-quantum@0.4.1", "@scure/base@1.2.6", "@scure/bip32@1.7.0", "@scure/bip39@1.6.0"),
 )
 VIEM = """
