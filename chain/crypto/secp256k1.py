@@ -1,6 +1,6 @@
 """The curve secp256k1, y² = x³ + 7: signing and public key recovery.
 
-Uses the package coincurve if installed. Without it, results are the same, but take about 90 times longer.
+Uses the package btclib-secp256k1. Browsers lack it, so there plain Python gives the same results, more slowly.
 
 Source: SEC 1, version 2, section 4.1.6 (recovery); SEC 2, section 2.4.1 (parameters); RFC 6979 (nonce).
 
@@ -47,13 +47,13 @@ def recover_key_plainly(digest: bytes, y_parity: int, r: int, s: int) -> bytes |
 def recover_key(digest: bytes, y_parity: int, r: int, s: int) -> bytes | None:
     """Return the public key that signed a digest, or None. Like ``recover_key_plainly``, but faster."""
     try:
-        from coincurve import PublicKey
+        from btclib_secp256k1 import recovery
     except ImportError:
         return recover_key_plainly(digest, y_parity, r, s)
-    signature = r.to_bytes(32) + s.to_bytes(32) + bytes([y_parity])
+    signature = r.to_bytes(32) + s.to_bytes(32)
     try:
-        return bytes(PublicKey.from_signature_and_message(signature, digest, hasher=None).format(compressed=False))[1:]
-    except Exception:  # the library raises a plain Exception if there is no key
+        return recovery.recover(digest, signature, y_parity, compressed=False)[1:]
+    except ValueError:  # there is no key
         return None
 
 
@@ -88,7 +88,8 @@ def sign_plainly(key: int, digest: bytes) -> bytes:
 def sign(key: int, digest: bytes) -> bytes:
     """Return the signature of a digest. Like ``sign_plainly``, but faster."""
     try:
-        from coincurve import PrivateKey
+        from btclib_secp256k1 import recovery
     except ImportError:
         return sign_plainly(key, digest)
-    return bytes(PrivateKey(key.to_bytes(32)).sign_recoverable(digest, hasher=None))
+    signature, y_parity = recovery.sign(digest, key)
+    return signature + bytes([y_parity])

@@ -221,7 +221,11 @@ def p256verify(frame: Frame) -> bytes:
 
     x, y = int.from_bytes(data[96:128]), int.from_bytes(data[128:])
     if max(x, y) >= _P256 and not FORK_RULES[frame.execution.context.fork].reduces_p256_coordinates:
-        return b""  # the library would reduce it
+        return b""
+    x %= _P256
+    y %= _P256
+    if x == y == 0:
+        return b""  # some versions of the library take this for the point at infinity, and accept it as a key
     try:
         key = ECC.construct(curve="p256", point_x=x, point_y=y)
         # this mode accepts any digest; verification is the same in all modes

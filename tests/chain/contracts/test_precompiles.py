@@ -2,6 +2,7 @@
 
 import hashlib
 import sys
+from types import SimpleNamespace
 
 import pytest
 from hypothesis import given
@@ -16,6 +17,7 @@ from chain.contracts.tracer import trace_message
 from chain.scenario import build
 from chain.units import Address
 
+P256 = 2**256 - 2**224 + 2**192 + 2**96 - 1
 PRAGUE = Context(fork="prague")
 ALICE = Address(b"\xaa" * 20)
 H = (
@@ -132,7 +134,7 @@ def test_secp256r1_key_coordinates_must_be_below_the_prime() -> None:
         "341876be2afdc7d135bdf3f4e9a5b516df2b485356727dbe4239692b5099e24397f977127356fd4e"
     )
     y = bytes.fromhex("66485c780e2f83d72433bd5d84a06bb6541c2af31dae871728bf856a174f93f4")
-    p = (2**256 - 2**224 + 2**192 + 2**96 - 1).to_bytes(32)
+    p = P256.to_bytes(32)
     earlier = build(read_shipped_scenario("quiet"), rules_version=3).world.setup.ledger.fork
     valid = (1).to_bytes(32)
     for x, fork, output in ((bytes(32), "osaka", valid), (p, "osaka", b""), (p, earlier, valid)):
@@ -140,6 +142,20 @@ def test_secp256r1_key_coordinates_must_be_below_the_prime() -> None:
         host = MemoryHost(accounts={ALICE: Account(0, 0)})
         context = Context(fork=fork)  # type: ignore[arg-type]
         assert execute_message(host, context, message).output == output
+
+
+@pytest.mark.parametrize(("x", "y"), [(0, 0), (P256, 0), (0, P256), (P256, P256)])
+@pytest.mark.parametrize("fork", ["osaka", "osaka-3"])
+def test_secp256r1_refuses_the_point_at_infinity_even_if_the_library_accepts_it(
+    monkeypatch: pytest.MonkeyPatch, fork: str, x: int, y: int
+) -> None:
+    """pycryptodome does before 4.6."""
+    monkeypatch.setattr("Crypto.PublicKey.ECC.construct", lambda **_: None)
+    monkeypatch.setattr("Crypto.Signature.DSS.new", lambda *_: SimpleNamespace(verify=lambda *_: None))
+    data = (1).to_bytes(32) * 3 + x.to_bytes(32) + y.to_bytes(32)
+    message = Message(ALICE, Address((256).to_bytes(20)), 10**6, data=data)
+    result = execute_message(MemoryHost(accounts={ALICE: Account(0, 0)}), Context(fork=fork), message)
+    assert result.output == b""
 
 
 def test_hash_and_identity_precompiles() -> None:

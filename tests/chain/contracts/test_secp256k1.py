@@ -1,4 +1,4 @@
-"""Recovering the signer: coincurve and plain Python accept the same signatures, with the same results."""
+"""Recovering the signer: btclib-secp256k1 and plain Python accept the same signatures, with the same results."""
 
 import sys
 from collections.abc import Iterator
@@ -9,15 +9,15 @@ import pytest
 from chain.contracts.evm import Context, MemoryHost, Message, execute_message
 from chain.contracts.evm.bn254 import multiply
 from chain.crypto.keccak import compute_keccak
-from chain.crypto.secp256k1 import G, N, P, compute_address, recover_key, recover_key_plainly, sign
+from chain.crypto.secp256k1 import G, N, P, compute_address, recover_key, recover_key_plainly, sign, sign_plainly
 from chain.units import Address
 
 DIGEST = bytes(range(32))
 
 
 @pytest.fixture
-def _no_coincurve(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(sys.modules, "coincurve", None)
+def _no_library(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(sys.modules, "btclib_secp256k1", None)
 
 
 def make_cases() -> Iterator[tuple[bytes, int, int, int]]:
@@ -38,17 +38,23 @@ def make_cases() -> Iterator[tuple[bytes, int, int, int]]:
         yield (5 * factor % N).to_bytes(32), ~y & 1, r, 5  # and here the same point is added to itself
 
 
-def test_python_recovery_matches_coincurve() -> None:
-    pytest.importorskip("coincurve")
+def test_python_recovery_matches_the_library() -> None:
     cases = list(make_cases())
     found = [recover_key_plainly(*case) for case in cases]
     assert found == [recover_key(*case) for case in cases]
     assert 40 < sum(key is not None for key in found) < len(cases) - 20
 
 
-@pytest.mark.usefixtures("_no_coincurve")
-def test_ecrecover_works_without_coincurve() -> None:
-    """Without coincurve, the precompile finds the same signer."""
+def test_python_signatures_match_the_library() -> None:
+    random = Random(7)
+    for key in (1, N - 1, *(random.randrange(1, N) for _ in range(4))):
+        for digest in (bytes(32), b"\xff" * 32, random.randbytes(32)):
+            assert sign(key, digest) == sign_plainly(key, digest)
+
+
+@pytest.mark.usefixtures("_no_library")
+def test_ecrecover_works_without_the_library() -> None:
+    """As in a browser, the precompile finds the same signer."""
     signature = sign(7, DIGEST)
     data = DIGEST + (27 + signature[64]).to_bytes(32) + signature[:64]
     result = execute_message(
