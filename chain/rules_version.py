@@ -5,11 +5,12 @@ version; runs recorded under an older version keep its rules, and its defaults f
 change a rule: docs/design.md, "Rules versions".
 """
 
-import tomllib
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path
 from typing import Any, Final
+
+import tomli
 
 RULES_VERSION: Final = 8
 """The version of new runs."""
@@ -27,7 +28,7 @@ def read_earlier_defaults(version: int) -> Mapping[str, Any]:
     if version == RULES_VERSION:
         return {}
     path = Path(__file__).with_name("defaults") / f"version-{version}.toml"
-    return tomllib.loads(path.read_text(encoding="utf-8"))
+    return tomli.loads(path.read_text(encoding="utf-8"))
 
 
 def merge_tables(defaults: Mapping[str, Any], table: Mapping[str, Any]) -> dict[str, Any]:

@@ -8,7 +8,6 @@ in capitals, and one text for a list of texts. chain/toml_reader.py adds files a
 
 import difflib
 import re
-import tomllib
 from collections.abc import Callable
 from contextlib import suppress
 from datetime import time
@@ -16,6 +15,7 @@ from decimal import Decimal
 from typing import Any, Final, NamedTuple
 
 import msgspec
+import tomli
 from msgspec import inspect as types
 
 from chain.errors import InvalidInput, InvalidScenario, KeyMistake, Mistake, format_value
@@ -46,13 +46,13 @@ _THOUSANDS = r"[+-]?[0-9]{1,3}\.[0-9]{3}"
 def read_toml(text: str) -> dict[str, Any]:
     """Return the table of a TOML text. Raises ValueError.
 
-    tomllib takes quadratic time for dotted keys, so very long ones are rejected.
+    tomli takes quadratic time for dotted keys, so very long ones are rejected.
     """
     for number, line in enumerate(text.split("\n"), 1):
         if line.count(".") >= MAX_PARTS and re.search(_LONG_KEY, line):
             raise ValueError(f"a key of more than {MAX_PARTS} parts (at line {number}, column 1)")
     try:
-        return tomllib.loads(text.removeprefix("\ufeff"))
+        return tomli.loads(text.removeprefix("\ufeff"))
     except RecursionError:
         raise ValueError("lists or tables are nested too deeply") from None
 

@@ -9,7 +9,7 @@
 
 The end of the block raises one error with all mistakes, a line for each, in the order of the file: those of the syntax,
 of the types, and of the format's own checks. A check that needs a faulty value ends silently, since it could only add
-a consequence. Lines are looked up only if there is a mistake, so a valid file costs no more than tomllib and msgspec.
+a consequence. Lines are looked up only if there is a mistake, so a valid file costs no more than tomli and msgspec.
 
 An InvalidInput has the attributes of one mistake, that at which a strict reader would stop: syntax comes before types,
 and types before checks.
@@ -197,7 +197,7 @@ class TomlReader:
     # Syntax ------------------------------------------------------------------------------------------------------
 
     def _locate_syntax_error(self, error: ValueError) -> Culprit:
-        """Return the line at which tomllib has stopped, unless it looks like one of a password file."""
+        """Return the line at which tomli has stopped, unless it looks like one of a password file."""
         reason, number = _split_error(error)
         lines = self._text.removesuffix("\n").split("\n")
         number = min(number or len(lines), len(lines))
@@ -286,7 +286,7 @@ def _decode_span(kind: type, value: Any) -> Any:
 
 
 def _split_error(error: ValueError) -> tuple[str, int]:
-    """Return the reason and the line of an error of tomllib, which has them only as text. The line may be 0."""
+    """Return the reason and the line of an error of tomli, which has them only as text. The line may be 0."""
     reason, _, position = str(error).partition(" (at ")
     line = re.match(r"line (\d+)", position)
     return format_value(reason), int(line[1]) if line else 0

@@ -1,4 +1,4 @@
-"""The statements of a TOML text, with what tomllib doesn't keep: the line of each key, and how its value is written.
+"""The statements of a TOML text, with what tomli doesn't keep: the line of each key, and how its value is written.
 
 The text need not be valid. A quote that isn't closed ends with its line, and a bracket before the next statement.
 """
@@ -20,10 +20,12 @@ _TOKEN: Final = re.compile(
     rf"""(?P<text>{_LONG_TEXT}|{_QUOTED})|(?P<unclosed>["'].*)|(?P<typographic>[“„«‘‚][^“”«»\n]*+[“”»]?|[”’»])"""
     r"""|(?P<comment>#.*)|(?P<mark>[\[\]{},=\n])|(?P<word>[^\s"'#\[\]{},=]+)"""
 )
-_WRONG_ESCAPE: Final = re.compile(r'\\(?![btnfr"\n]|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8})')
+_WRONG_ESCAPE: Final = re.compile(r'\\(?![btnfre"\n]|x[0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8})')
 _HEADER: Final = re.compile(rf"[ \t]*+(\[\[?)[ \t]*+({_KEY})[ \t]*+\]")
 _ASSIGNMENT: Final = re.compile(rf"\s*+({_KEY})\s*+=")
-_NEXT_STATEMENT: Final = re.compile(rf"[ \t]*+(?:{_KEY}[ \t]*+=|\[\[?(?!true|false|inf|nan)[a-z][\w.]*+\])")
+_NEXT_HEADER: Final = re.compile(r"[ \t]*+\[\[?(?!true|false|inf|nan)[a-z][\w.]*+\]")
+_NEXT_STATEMENT: Final = re.compile(rf"[ \t]*+{_KEY}[ \t]*+=|{_NEXT_HEADER.pattern}")
+_TABLE_ADVICE: Final = 'Write a table as in { key = "text", other = 5 }'
 
 
 class TomlToken(NamedTuple):
@@ -82,10 +84,14 @@ class Statement:
             return "Close each bracket that you open"
         if re.search("text (word )+text", " ".join(token.kind for token in self.tokens)):
             return 'Inside quoted text, write each quote as \\"'
-        if marks["["] and any(first.ends_value and second.begins_value for first, second in pairwise(self.tokens)):
+        has_colon = any(token.kind == "word" and token.text.endswith(":") for token in self.tokens)
+        if marks["{"] and has_colon:
+            return _TABLE_ADVICE
+        lacks_comma = any(first.ends_value and second.begins_value for first, second in pairwise(self.tokens))
+        if lacks_comma and (marks["["] or marks["{"]):
             return "Separate the entries with commas, and put text in quotes"
         if marks["{"]:
-            return 'Write a table on one line, as in { key = "text", other = 5 }'
+            return _TABLE_ADVICE
         return ""
 
 
@@ -109,11 +115,12 @@ def list_statements(text: str) -> list[Statement]:
 
 def _iter_unnamed(text: str) -> Iterator[Statement]:
     tokens: list[TomlToken] = []
-    brackets: list[str] = []
+    brackets: list[re.Match[str]] = []
+    closed = _find_closed_brackets(text)
     start = 0
     line = 1
     for match in _TOKEN.finditer(text + "\n"):
-        if match[0] == "\n" and _ends_statement(text, match.end(), tokens, brackets):
+        if match[0] == "\n" and _ends_statement(text, match.end(), tokens, brackets, closed):
             if tokens:
                 yield Statement(tokens[0].line, text[start : match.start()], tokens)
             tokens = []
@@ -122,7 +129,7 @@ def _iter_unnamed(text: str) -> Iterator[Statement]:
         elif match[0] != "\n" and match.lastgroup != "comment":
             tokens.append(TomlToken(str(match.lastgroup), match[0], line))
             if match[0] in ("[", "{"):
-                brackets.append(match[0])
+                brackets.append(match)
             elif match[0] in ("]", "}") and brackets:
                 brackets.pop()
         line += match[0].count("\n")
@@ -130,12 +137,31 @@ def _iter_unnamed(text: str) -> Iterator[Statement]:
         yield Statement(tokens[0].line, text[start:], tokens)
 
 
-def _ends_statement(text: str, position: int, tokens: list[TomlToken], brackets: list[str]) -> bool:
+def _find_closed_brackets(text: str) -> set[int]:
+    """Return the positions of the opening brackets that are closed before the next header."""
+    closed = set()
+    positions: list[int] = []
+    for match in _TOKEN.finditer(text):
+        if match[0] in ("[", "{"):
+            positions.append(match.start())
+        elif match[0] in ("]", "}") and positions:
+            closed.add(positions.pop())
+        elif match[0] == "\n" and _NEXT_HEADER.match(text, match.end()):
+            positions.clear()
+    return closed
+
+
+def _ends_statement(
+    text: str, position: int, tokens: list[TomlToken], brackets: list[re.Match[str]], closed: set[int]
+) -> bool:
     """Return whether a line break ends a statement. ``brackets`` are those that are still open."""
     if not brackets:
         return True
-    expects_key = brackets[-1] == "{" and tokens[-1].text in ("{", ",")
-    return not expects_key and _NEXT_STATEMENT.match(text, position) is not None
+    is_in_table = brackets[-1][0] == "{"
+    expects_key = tokens[-1].text in ("{", ",")
+    if is_in_table and (expects_key or brackets[-1].start() in closed):
+        return False
+    return _NEXT_STATEMENT.match(text, position) is not None
 
 
 def _split_key(written: str) -> list[str]:

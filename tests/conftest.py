@@ -15,7 +15,6 @@ import signal
 import subprocess
 import sys
 import time
-import tomllib
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
@@ -30,6 +29,7 @@ from typing import TYPE_CHECKING
 import httpx2
 import pytest
 import pytest_asyncio
+import tomli
 import websockets.asyncio.client
 import websockets.sync.client
 from filelock import FileLock
@@ -93,7 +93,7 @@ LACKING = {
     "Unix shells": {"win32"},
 }
 """What a test can ask for with ``pytest.mark.needs``, and the systems on which it is then skipped."""
-PROJECT = tomllib.loads((Path(__file__).parents[1] / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+PROJECT = tomli.loads((Path(__file__).parents[1] / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 LEFT_OUT = [
     package.name.replace("-", "_")
     for package in map(Requirement, PROJECT["dependencies"])
@@ -208,7 +208,7 @@ def pytest_sessionfinish() -> None:
 @pytest.fixture(autouse=True, scope="session")
 def repeated_work() -> Iterator[None]:
     """Many tests read the same files and run the same seeds, so they need the same keys, signatures and nonces."""
-    parse_toml = tomllib.loads
+    parse_toml = tomli.loads
 
     @lru_cache(1 << 10)
     def pickle_toml(text: str) -> bytes:  # each caller may change its own table
@@ -217,7 +217,7 @@ def repeated_work() -> Iterator[None]:
     with pytest.MonkeyPatch.context() as monkeypatch:
         for module, name in (signatures, "crypto_sign"), (signatures, "crypto_sign_seed_keypair"), (mining, "grind"):
             monkeypatch.setattr(module, name, lru_cache(1 << 17)(getattr(module, name)))
-        monkeypatch.setattr(tomllib, "loads", lambda text: pickle.loads(pickle_toml(text)))
+        monkeypatch.setattr(tomli, "loads", lambda text: pickle.loads(pickle_toml(text)))
         yield
 
 
@@ -403,7 +403,7 @@ async def desktop(open_page: OpenPage) -> Page:
 
 @pytest.fixture(scope="session")
 def run_node(tmp_path_factory: pytest.TempPathFactory) -> Callable[..., str]:
-    """``run_node(script, "ws@8.23.1", arguments=(url,))`` runs a module with npm packages and returns its output.
+    """``run_node(script, "ws@8.23.4", arguments=(url,))`` runs a module with npm packages and returns its output.
 
     Name their dependencies too. Without types and source maps, unpacking takes a tenth of npm's time.
     """

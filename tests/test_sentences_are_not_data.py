@@ -27,7 +27,7 @@ EXCEPTIONS = {
     "app/views/contracts/solidity/build.py": "reads solc's messages",
     "app/base/storage/database.py": "reads the messages of json",
     "chain/schema.py": "reads msgspec's messages",
-    "chain/toml_reader.py": "reads the messages of tomllib",
+    "chain/toml_reader.py": "reads the messages of tomli",
     "app/run/actions/language.py": "reads msgspec's messages",
     "app/course/homework/platforms.py": "reads the columns of Moodle",
     "app/course/editions/answers.py": "the first edition of the course takes its answers from pages",

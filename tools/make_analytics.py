@@ -1,8 +1,9 @@
 """Generate the tables in docs/analytics.md from metrics.toml: ``python tools/make_analytics.py``."""
 
-import tomllib
 from pathlib import Path
 from typing import Final
+
+import tomli
 
 from chain.analytics.analysis import find_metrics
 
@@ -13,7 +14,7 @@ HEADING: Final = "## Metrics\n"
 
 def build_page() -> str:
     """Return the page: the existing text up to the heading, and a table per group."""
-    groups = tomllib.loads((ROOT / "chain" / "analytics" / "metrics.toml").read_text(encoding="utf-8"))
+    groups = tomli.loads((ROOT / "chain" / "analytics" / "metrics.toml").read_text(encoding="utf-8"))
     parts = [TARGET.read_text(encoding="utf-8").partition(HEADING)[0] + HEADING]
     metrics = find_metrics()
     for group, names in groups.items():

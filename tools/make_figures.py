@@ -7,7 +7,6 @@ import ast
 import json
 import re
 import sys
-import tomllib
 from collections.abc import Iterator
 from inspect import getsource
 from itertools import pairwise, product
@@ -15,6 +14,7 @@ from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 import msgspec
+import tomli
 
 from app.course.catalogue import find_lessons, iter_lessons, read_lesson
 from app.course.editions import find_present_revision, get_frozen_folder, list_frozen_revisions
@@ -131,7 +131,7 @@ def write_lines(example: Example) -> str:
     """Return the lines that name an example's figure, with the inputs that it fills."""
     lesson = example.lesson
     path = find_lessons(revision=lesson.revision)[lesson.name]
-    written = tomllib.loads(path.read_text(encoding="utf-8"))
+    written = tomli.loads(path.read_text(encoding="utf-8"))
     filled_in = json.loads(fill_json(json.dumps(written), roll_dice(lesson.dice, lesson.seed)))
     if example.key == STORY:
         return "\n".join(["[story.figure]", *iter_statements(filled_in[STORY]["figure"])])

@@ -1,12 +1,12 @@
 """Candles, trading signals on prices or other values, and back-tests."""
 
-import tomllib
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from importlib.resources import files
 from typing import Any, Final
 
 import numpy as np
+import tomli
 from numpy.lib.stride_tricks import sliding_window_view
 
 from chain.analytics.analysis import Value
@@ -55,7 +55,7 @@ INDICATORS: Final[dict[str, Callable[[Array], Array]]] = {
 
 def read_rules() -> dict[str, dict[str, Any]]:
     """Return the definitions in signals.toml."""
-    return tomllib.loads(files(__package__).joinpath("signals.toml").read_text("utf-8"))
+    return tomli.loads(files(__package__).joinpath("signals.toml").read_text("utf-8"))
 
 
 def find_closes(times: Array, interval_us: int = MINUTE) -> Array:

@@ -179,7 +179,8 @@ size = 2
         ("whole\u00a0= 3", "special space", "whole = 3"),
         ("whole: 3", "Write key = value", "whole = 3"),
         ("[table", "a header such as [name]", "[table]\nsize = 1"),
-        ("values = { a: 1 }", "Write a table on one line, as", "values = { a = 1 }"),
+        ("values = { a: 1 }", "Write a table as in", "values = { a = 1 }"),
+        ("values = {\n  a = 1\n  b = 2\n}", "Separate the entries", "values = {\n  a = 1,\n  b = 2,\n}"),
     ],
 )
 def test_gives_advice_that_works(faulty: str, advice: str, corrected: str) -> None:

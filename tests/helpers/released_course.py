@@ -1,9 +1,9 @@
 """Compares today's lessons, exams and units with the released ones, in all that decides a mark."""
 
-import tomllib
 from contextlib import contextmanager
 
 import msgspec
+import tomli
 from msgspec.structs import replace
 
 from app.course.catalogue import find_named_lesson
@@ -25,7 +25,7 @@ def name_file(path):
 
 LESSONS = [(release, path.stem) for release, path in list_released("lessons/*.toml")]
 UNITS = {
-    (release, name_file(path)): tomllib.loads(path.read_text(encoding="utf-8"))
+    (release, name_file(path)): tomli.loads(path.read_text(encoding="utf-8"))
     for release, path in list_released("units/*.toml")
 }
 EXAMS = [(release, path.name) for release, path in list_released("exams/*")]

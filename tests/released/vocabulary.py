@@ -4,12 +4,12 @@ vocabulary.json has those of all releases. tools/record_release.py adds to it, a
 """
 
 import json
-import tomllib
 from importlib.resources import files
 from pathlib import Path
 from typing import Any
 
 import msgspec
+import tomli
 from msgspec import inspect as types
 
 from app.course.catalogue import find_names
@@ -66,7 +66,7 @@ def read_plan_keys() -> dict[str, Any]:
 def read_scenarios() -> dict[str, Any]:
     """Return the values of the shipped scenarios."""
     paths = [path for path in (files("chain") / "scenarios").iterdir() if path.name.endswith(".toml")]
-    return {path.name: tomllib.loads(path.read_text(encoding="utf-8")) for path in paths}
+    return {path.name: tomli.loads(path.read_text(encoding="utf-8")) for path in paths}
 
 
 READERS = {

@@ -4,11 +4,11 @@ This module imports the engine, so it must only be imported after the first pain
 """
 
 import re
-import tomllib
 from collections.abc import Callable
 from functools import cache
 from typing import Final, NamedTuple
 
+import tomli
 from msgspec.structs import replace
 
 from app.base.models import Choice
@@ -216,7 +216,7 @@ def list_offered_scenarios() -> list[str]:
 def list_scenario_titles() -> tuple[tuple[str, str], ...]:
     """Return title and name of the offered scenarios, sorted. Loading them would take ten times as long."""
     texts = {name: _read_shipped_text(name) for name in list_offered_scenarios()}
-    titles = ((tomllib.loads(text)["title"], name) for name, text in texts.items())
+    titles = ((tomli.loads(text)["title"], name) for name, text in texts.items())
     return tuple(sorted(titles, key=lambda pair: pair[0].casefold()))
 
 

@@ -1,15 +1,16 @@
 """Explanations of the rules, from rules.toml. tools/make_rules.py writes docs/rules.md from the same file."""
 
-import tomllib
 from functools import cache
 from pathlib import Path
 from typing import Any
+
+import tomli
 
 
 @cache
 def read_rules() -> dict[str, Any]:
     """Return the content of rules.toml."""
-    return tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
+    return tomli.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 
 
 def describe_rule(name: str, protocol: str) -> str:

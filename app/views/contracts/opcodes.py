@@ -1,8 +1,9 @@
 """What each opcode does, in a sentence from the file opcodes.toml."""
 
-import tomllib
 from functools import cache
 from pathlib import Path
+
+import tomli
 
 
 def explain_opcode(name: str) -> str:
@@ -13,4 +14,4 @@ def explain_opcode(name: str) -> str:
 
 @cache
 def _read_texts() -> dict[str, str]:
-    return tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
+    return tomli.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))

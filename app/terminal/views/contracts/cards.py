@@ -1,10 +1,10 @@
 """What Story shows in a run without contracts: a card for each of six things that contracts can do."""
 
-import tomllib
 from functools import cache
 from pathlib import Path
 from typing import ClassVar
 
+import tomli
 from textual.content import Content
 
 from app.base.commands import name_key
@@ -18,7 +18,7 @@ from app.views.contracts.briefs import CONTRACT_BRIEFS
 @cache
 def read_diagrams() -> dict[str, str]:
     """Return the diagrams, by the names of their contracts."""
-    return tomllib.loads(Path(__file__).with_name("cards.toml").read_text(encoding="utf-8"))
+    return tomli.loads(Path(__file__).with_name("cards.toml").read_text(encoding="utf-8"))
 
 
 class ContractCards(Gallery):

@@ -7,12 +7,12 @@ seed and faults, and do not affect the run on screen.
 
 import asyncio
 import time
-import tomllib
 from collections.abc import Sequence
 from functools import cache, cached_property, partial
 from pathlib import Path
 from typing import Final
 
+import tomli
 from textual import events, getters, on
 from textual.actions import SkipAction
 from textual.app import ComposeResult
@@ -421,7 +421,7 @@ FRAMES_PER_MEASUREMENT: Final = 10
 @cache
 def read_sketches() -> tuple[Exhibit, ...]:
     """Return a diagram of each experiment."""
-    sketches = tomllib.loads(Path(__file__).with_name("sketches.toml").read_text(encoding="utf-8"))
+    sketches = tomli.loads(Path(__file__).with_name("sketches.toml").read_text(encoding="utf-8"))
     pairs = ((experiment, sketches[experiment.title]) for experiment in EXPERIMENTS)
     return tuple(
         Exhibit(experiment.title, sketch["picture"], sketch["question"], experiment.key) for experiment, sketch in pairs

@@ -1,11 +1,11 @@
 """Why scripts have failed: the classic mistake that their trace shows, or else the rule that they break."""
 
-import tomllib
 from functools import cache, lru_cache
 from itertools import pairwise
 from pathlib import Path
 from typing import Final, NamedTuple
 
+import tomli
 from btclib.script import sig_hash
 from btclib.tx.limits import LOCKTIME_THRESHOLD, SEQUENCE_FINAL, SEQUENCE_LOCKTIME_DISABLE_FLAG
 from btclib.utils import decode_num
@@ -32,7 +32,7 @@ class _Executed(NamedTuple):
 @cache
 def read_errors() -> dict[str, str]:
     """Return the words for each of Bitcoin Core's errors."""
-    return tomllib.loads(Path(__file__).with_name("script_errors.toml").read_text(encoding="utf-8"))
+    return tomli.loads(Path(__file__).with_name("script_errors.toml").read_text(encoding="utf-8"))
 
 
 def explain_failure(trace: ScriptTrace) -> str:

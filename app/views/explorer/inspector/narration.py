@@ -1,11 +1,11 @@
 """Words for the instructions of a script and for the items on its stack."""
 
-import tomllib
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path
 from typing import Final
 
+import tomli
 from btclib.script.engine.script import DISABLED_OP_CODES
 from btclib.script.script import OP_CODE_NAME_FROM_INT
 from btclib.utils import decode_num
@@ -21,7 +21,7 @@ DISABLED: Final = frozenset(OP_CODE_NAME_FROM_INT.get(opcode) for opcode in DISA
 
 @cache
 def _read_meanings() -> dict[str, str]:
-    return tomllib.loads(Path(__file__).with_name("opcodes.toml").read_text(encoding="utf-8"))
+    return tomli.loads(Path(__file__).with_name("opcodes.toml").read_text(encoding="utf-8"))
 
 
 def name_item(item: bytes, labels: Labels) -> str:
