@@ -29,6 +29,7 @@ from app.course.lesson import Lesson
 from app.course.runs import get_revision, parse_scenario_name
 from app.course.syllabus import ReusedStep, Unit, list_exams, list_tasks, read_units
 from app.course.validation import InvalidLesson, parse_lesson
+from chain.characters import is_storable
 from chain.errors import ChainroomError, describe_error
 from chain.rules_version import RULES_VERSION
 from chain.simulation.simulation import Simulation
@@ -190,7 +191,7 @@ def read_lesson(path: Path, *, is_checked: bool = False) -> Lesson:
 
 def _name_lesson(path: Path) -> str:
     """Return what the lesson in a file is called."""
-    if path.suffix == SUFFIX and path.name.isprintable():
+    if path.suffix == SUFFIX and is_storable(path.name):
         return path.stem
     listed = (name for name, own in find_own_lessons().items() if own == path)
     return next(listed, remove_suffix(path.name, SUFFIX))

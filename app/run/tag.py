@@ -14,7 +14,7 @@ from typing import Annotated, Final, NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from app.base.storage.save_names import fit_name, is_automatic_name
+from app.base.storage.save_names import is_automatic_name, keep_name
 from app.base.storage.saves import SaveDocument, make_identity
 from chain.scenario import find_kind
 
@@ -144,7 +144,7 @@ def find_tag(document: SaveDocument) -> RunTag | None:
     """Return the tag that is recorded in a readable run."""
     with suppress(msgspec.DecodeError):
         tag = msgspec.json.decode(read_highlight(document, TAG), type=RunTag)
-        tag.save = tag.save._replace(name=tag.save.name and fit_name(tag.save.name))  # it is looked up as a file
+        tag.save = tag.save._replace(name=tag.save.name and keep_name(tag.save.name))  # it is looked up as a file
         return tag if CLASS_ID.fullmatch(tag.class_id) else replace(tag, class_id="", class_us=None)
     return None
 
@@ -159,7 +159,7 @@ def read_tag(document: SaveDocument) -> RunTag:
     tag = RunTag(run_id, family=read_highlight(document, FAMILY), is_visit=bool(find_kind(document["scenario"])))
     match read_highlight(document, ORIGIN).split(" ", 2):
         case [identity, bookmarks_digest, name] if not is_automatic_name(name, scenario):
-            tag.save = SaveLink(fit_name(name), identity, bookmarks_digest)
+            tag.save = SaveLink(keep_name(name), identity, bookmarks_digest)
     if text := read_highlight(document, CLASS):
         with suppress(msgspec.DecodeError):
             link = msgspec.json.decode(text, type=_ClassLink)

@@ -30,7 +30,7 @@ from app.base.storage.errors import StorageError
 from app.base.storage.file_names import has_suffix, remove_suffix
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_home, get_saves, get_settings_file, get_wallet_file
-from app.base.storage.save_names import LAST, NAME_LIMIT, SUFFIX, fit_name
+from app.base.storage.save_names import LAST, NAME_LIMIT, SUFFIX, keep_name
 from app.base.storage.saves import RECORD_NAME, Saves
 from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings
 from app.base.storage.throwaway_file import THROWAWAY_FILE, ThrowawayFile, is_throwaway_file, parse_phrases
@@ -193,7 +193,7 @@ class Merge:
         path = get_home() / relative
         is_run = path.parent == get_saves() and has_suffix(path.name, SUFFIX) and not _is_record(name)
         if is_run:
-            path = path.with_name(fit_name(remove_suffix(path.name, SUFFIX)) + SUFFIX)
+            path = path.with_name(keep_name(remove_suffix(path.name, SUFFIX)) + SUFFIX)
         if name in _WALLETS:
             target = self._find_wallet_path(path, content)
         elif _is_free(path) or _holds(path, content):

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from traceback import walk_tb
 from typing import Any, Final, NoReturn
 
+from chain.characters import is_storable
 from chain.errors import ChainroomError, InvalidProtocol, InvalidReplay
 
 NO_FILES: Final = "CHAINROOM_NO_PROTOCOL_FILES"
@@ -97,7 +98,7 @@ class MissingProtocol(InvalidReplay):
 def find_file_name(protocol: str) -> str | None:
     """Return the file's name in a value of ``consensus.protocol``, or None if it does not refer to a file."""
     match = _PROTOCOL.fullmatch(protocol)
-    return match[1] if match and protocol.isprintable() else None
+    return match[1] if match and is_storable(protocol) else None
 
 
 def describe_file_error(error: BaseException) -> str | None:

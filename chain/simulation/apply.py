@@ -10,6 +10,7 @@ from typing import Any, cast
 
 from chain.adversary.behaviours import BEHAVIOURS, WITH_LIST, describe_refusal, get_refusal, turn
 from chain.adversary.byzantine import OtherView
+from chain.characters import is_storable
 from chain.consensus.base import Effects, LocalView
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
@@ -132,7 +133,7 @@ def _(command: c.RequestCoins, world: World) -> None:
 def is_name(text: str, rules_version: int) -> bool:
     """Return whether the owner of a node can have this name."""
     visible = text if rules_version < 5 else "".join(letter for letter in text if letter not in JOINERS)
-    return bool(visible) and len(text) <= NAME_LIMIT and visible.isprintable()
+    return bool(visible) and len(text) <= NAME_LIMIT and is_storable(visible)
 
 
 @_apply.register

@@ -17,6 +17,7 @@ from tests.browser.player import Player, make_guess
 from tests.browser.tab import Tab
 from tests.browser.xterm import run_python, see, wait_until_kept
 from tests.conftest import PATIENCE_MS, Serve
+from tests.helpers.own_lessons import OWN_LESSON
 from tests.helpers.web_lessons import LESSON
 
 WORKSHEET = "Identifier,Full name,Grade,Maximum Grade\nParticipant 1,Zoë Müller,{},10\nParticipant 2,Ben Okafor,{},10\n"
@@ -111,6 +112,16 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
         await expect(page.get_by_role("button", name="Hand in", exact=True)).to_be_in_viewport()
         assert (await hand_in(page, "Hand in")).name == "forks Zoë Müller k7.json"
     assert grade() == WORKSHEET.format(10, 2.5)
+
+
+async def test_a_lesson_in_toml_1_1_opens_for_a_name_from_a_later_unicode(site: None, serve: Serve, phone, tmp_path):
+    path = tmp_path / "mine.toml"
+    path.write_text(OWN_LESSON.replace('solution = { n = "4" }', 'solution = {\n  n = "\\x34",\n}'), encoding="utf-8")
+    site_url = f"{serve('classroom', '--class').url}/try/"
+    result = CliRunner().invoke(cli, ["lesson", "assign", str(path), "--site", site_url, "--code", "k7"])
+    [link] = [word for word in result.stdout.split() if word.startswith(site_url)]
+    await phone.goto(f"{link}&student=Ana%F0%9F%AB%AA")
+    await expect(phone.locator("#answers button")).to_have_text(["This", "That"], timeout=PATIENCE_MS)
 
 
 @pytest.mark.skipif(not os.environ.get("CHAINROOM_FULL"), reason="starts Python in another tab: set CHAINROOM_FULL=1")

@@ -5,12 +5,14 @@ and multisig (with a policy, whose keys may belong to several wallets).
 """
 
 import re
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 from tinydb import TinyDB
 
 from app.base.storage.errors import DamagedFile, ExistingFile
+from chain.characters import is_storable
 from chain.errors import ChainroomError, InvalidInput, format_value
 from chain.ledger.multisig import Policy, build_policy
 from chain.units import Address
@@ -62,10 +64,19 @@ class WalletAccount(NamedTuple):
 
 
 def check_label(label: str) -> str:
-    """Return a label, stripped of whitespace. Raises InvalidInput if it is empty, too long or not printable."""
+    """Return a new label, stripped of whitespace. Raises InvalidInput if it is empty, too long or not printable."""
+    return _check_label(label, str.isprintable)
+
+
+def read_label(label: str) -> str:
+    """Like ``check_label``, for one that a Python with a later Unicode may have stored."""
+    return _check_label(label, is_storable)
+
+
+def _check_label(label: str, is_allowed: Callable[[str], bool]) -> str:
     label = label.strip()
     visible = label if STRAY_JOINER.search(label) else re.sub(f"[{JOINERS}]", "", label)
-    if not 1 <= len(label) <= LABEL_LIMIT or not visible.isprintable():
+    if not 1 <= len(label) <= LABEL_LIMIT or not is_allowed(visible):
         phrase = f"1 to {LABEL_LIMIT} printable characters long"
         raise InvalidInput("label", label, f"1 to {LABEL_LIMIT} printable characters", phrase=phrase)
     return label
@@ -147,7 +158,7 @@ def read_accounts(database: TinyDB, where: Path) -> list[WalletAccount]:
 
 def _read_account(number: int, document: Any) -> WalletAccount:
     address = decode_address(document["address"])
-    label = check_label(document["label"])
+    label = read_label(document["label"])
     is_hidden = bool(document.get("hidden", False))
     if "policy" in document:
         policy = read_policy(document["policy"])

@@ -12,6 +12,7 @@ from typing import Final
 from unicodedata import normalize
 
 from app.base.storage.atomic import explain_errors
+from chain.characters import is_storable
 
 _ADDED: Final = r"\.txt|\.\d+|\(\d+\)|[ .]"
 """What editors and downloads add after a suffix."""
@@ -58,7 +59,7 @@ def name_files(folder: Path, suffix: str) -> dict[str, Path]:
     ``NAME.toml`` is always called NAME. A file such as ``NAME.toml.txt`` gets a number if both are there.
     """
     paths = list_files(folder, suffix)
-    files = {path.stem: path for path in paths if path.suffix == suffix and path.name.isprintable()}
+    files = {path.stem: path for path in paths if path.suffix == suffix and is_storable(path.name)}
     for path in sorted({*paths} - {*files.values()}):
         files[choose_free(remove_suffix(path.name, suffix), files)] = path
     return files

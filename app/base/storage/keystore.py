@@ -52,6 +52,7 @@ from app.base.storage.encryption import MODERATE, Cost, check_vault, close_box, 
 from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, StorageError
 from app.base.storage.installation import name_program
 from app.base.storage.passwords import check_password
+from chain.characters import is_storable
 from chain.ledger.multisig import Policy, check_policy
 from chain.units import Address
 from chain.wallet.address import decode_address
@@ -319,7 +320,7 @@ def _read_copy(source: Path) -> tuple[Tables, list[WalletAccount]]:
 
 def _read_name(database: TinyDB) -> str:
     name = (get_document(database, "about") or {}).get("name")
-    return name if isinstance(name, str) and 0 < len(name) <= LABEL_LIMIT and name.isprintable() else ""
+    return name if isinstance(name, str) and 0 < len(name) <= LABEL_LIMIT and is_storable(name) else ""
 
 
 def _read_vault(database: TinyDB, where: Path) -> dict[str, Any]:

@@ -6,6 +6,7 @@ from typing import Final
 
 from app.base.storage.file_names import has_suffix
 from app.base.storage.texts import find_path, read_text
+from chain.characters import UNPRINTABLE
 from chain.consensus.file_loading import register
 from chain.consensus.protocol_file import NO_FILES, ProtocolFile
 from chain.errors import InvalidInput
@@ -26,5 +27,5 @@ def load_protocol(path: str | Path) -> str:
         raise InvalidInput(
             "protocol", str(path), "a protocol's name, since a request can't load a file", sentence=sentence
         )
-    name = "".join(letter if letter.isprintable() else " " for letter in find_path(str(path)).name)
+    name = UNPRINTABLE.sub(" ", find_path(str(path)).name)
     return register(ProtocolFile(name, read_text(path, LIMIT_BYTES)))

@@ -10,6 +10,7 @@ from urllib.parse import unquote
 
 from app.base.storage.errors import ExistingFile
 from app.base.storage.file_names import remove_suffix
+from chain.characters import is_unassigned
 from chain.errors import InvalidInput, format_value
 
 SUFFIX = ".json"
@@ -30,12 +31,16 @@ _MARKS = " -_.,"
 _ALLOWED = f"1 to {NAME_LIMIT} letters, digits, spaces, '-', '_', ',' or '.', beginning with a letter or digit"
 
 
-def check_name(name: str) -> str:
-    """Return the normalized name of a save. Raises InvalidInput if it is not a safe file name."""
+def check_name(name: str, *, is_stored: bool = False) -> str:
+    """Return the normalized name of a save. Raises InvalidInput if it is not a safe file name.
+
+    A stored name may have letters that only a later Python knows.
+    """
     name = unicodedata.normalize("NFC", name).removesuffix(SUFFIX)
-    is_plain = all(letter.isalnum() or letter in _MARKS for letter in name)
+    letters = {letter for letter in name if letter.isalnum() or (is_stored and is_unassigned(letter))}
+    is_plain = {*name} <= {*letters, *_MARKS}
     is_short = len(name) <= NAME_LIMIT and len(name.encode("utf-8", "replace")) <= 3 * NAME_LIMIT
-    if not (name and is_plain and is_short and name[0].isalnum() and name[-1] not in " .,"):
+    if not (name and is_plain and is_short and name[0] in letters and name[-1] not in " .,"):
         raise InvalidInput("name of a save", name, _ALLOWED, sentence=_explain_name(name))
     if name.partition(".")[0].lower() in _RESERVED:
         sentence = f"The name '{format_value(name)}' is reserved by an operating system. Choose another name."
@@ -62,9 +67,9 @@ def means_last(name: str) -> bool:
     return remove_suffix(name, SUFFIX).casefold() == LAST
 
 
-def check_lasting_name(name: str) -> str:
+def check_lasting_name(name: str, *, is_stored: bool = False) -> str:
     """Like ``check_name``, for a save that the next run must not replace."""
-    name = check_name(name)
+    name = check_name(name, is_stored=is_stored)
     if means_last(name):
         raise ExistingFile(f"“{LAST}” always means the last run, which the next run replaces. Choose another name.")
     return name
@@ -84,9 +89,14 @@ def fit_name(text: str) -> str:
     return unicodedata.normalize("NFC", name).rstrip(" .,")
 
 
+def keep_name(text: str) -> str:
+    """Like ``fit_name``, for a stored name."""
+    return text if is_name(text, is_stored=True) else fit_name(text)
+
+
 def name_file(path: Path) -> str:
     """Return the name of a save that is nearest to that of a file."""
-    return fit_name(remove_suffix(path.name, SUFFIX))
+    return keep_name(remove_suffix(path.name, SUFFIX))
 
 
 def is_left(name: str) -> bool:
@@ -109,9 +119,9 @@ def build_stem(scenario: object) -> str:
     return plain.strip("-_")[:_STEM_LIMIT] or "run"
 
 
-def is_name(text: str) -> bool:
+def is_name(text: str, *, is_stored: bool = False) -> bool:
     """Return whether a text is a valid name just as it is."""
     try:
-        return check_name(text) == text
+        return check_name(text, is_stored=is_stored) == text
     except InvalidInput:
         return False

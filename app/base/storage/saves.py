@@ -333,7 +333,7 @@ class Saves:
 
     def lock(self, name: str, timeout_s: float = LOCK_TIMEOUT_S) -> AbstractContextManager[None]:
         """Keep others from changing a save between reading and writing it. Raises StorageError, InvalidInput."""
-        return hold_file(self._get_path(check_name(name)), timeout_s)
+        return hold_file(self._get_path(check_name(name, is_stored=True)), timeout_s)
 
     def read_other_tables(self, name: str) -> Tables:
         """Return the tables of a save that this release doesn't know. Raises the same errors as ``read``."""
@@ -359,7 +359,7 @@ class Saves:
 
         Raises ExistingFile, StorageError, InvalidInput.
         """
-        name = check_name(name)
+        name = check_name(name, is_stored=True)
         path = self._get_path(name)
         _check_is_no_record(path)
         taken = ExistingSave(path)
@@ -487,7 +487,7 @@ class Saves:
 
     def _find(self, typed: str) -> _SaveFile:
         """Return the save with a name, or with a file of that name."""
-        if is_name(typed) and os.path.lexists(self._get_path(typed)):  # spares listing the folder
+        if is_name(typed, is_stored=True) and os.path.lexists(self._get_path(typed)):  # spares listing the folder
             _check_is_no_record(self._get_path(typed))
             return _SaveFile(typed, self._get_path(typed))
         own = _name_saves(self.directory)
@@ -517,7 +517,7 @@ def _name_saves(directory: Path) -> dict[str, Path]:
     records = {*filter(is_record_file, listed)}
     paths = [path for path in listed if path not in records]
     reserved = [LAST, BEFORE, *(path.stem for path in records)]
-    files = {path.stem: path for path in paths if path.suffix == SUFFIX and is_name(path.stem)}
+    files = {path.stem: path for path in paths if path.suffix == SUFFIX and is_name(path.stem, is_stored=True)}
     for path in sorted({*paths} - {*files.values()}):
         files[choose_free(name_file(path), [*reserved, *files], NAME_LIMIT)] = path
     for path in filter(_holds_run, sorted(directory.glob(f"{_SET_ASIDE}*[0-9]"))):

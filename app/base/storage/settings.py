@@ -18,6 +18,7 @@ from app.base.storage.database import (
     read_database,
 )
 from app.base.storage.errors import StorageError
+from chain.characters import is_storable
 from chain.errors import InvalidInput, describe_error
 
 Value = str | int | float | bool | None
@@ -42,7 +43,7 @@ def _is_in(low: float, high: float, *kinds: type) -> Callable[[Value], bool]:
 SETTINGS: Final[Mapping[str, Setting]] = {
     "theme": Setting(
         "dark",
-        lambda value: isinstance(value, str) and 1 <= len(value) <= 64 and value.isprintable(),
+        lambda value: isinstance(value, str) and 1 <= len(value) <= 64 and is_storable(value),
         "the name of a theme",
     ),
     "speed": Setting(1.0, _is_in(0.1, 10_000, int, float), "a number from 0.1 to 10000"),

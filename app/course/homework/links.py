@@ -28,6 +28,7 @@ from app.course.sets import LessonSet, build_set, resume_set
 from app.course.students import read_student
 from app.run.saves.starting import read_shipped_scenario
 from app.run.sharing import find_line, is_line, read_line, write_line
+from chain.characters import is_storable
 from chain.errors import InvalidInput
 from chain.scenario import Scenario
 from chain.work import Job
@@ -120,13 +121,15 @@ def find_class_code(fragment: str) -> str:
 
 
 def add_student(fragment: str, name: str) -> str:
-    """Return a class's link as that of one student."""
+    """Return a class's link as that of the student who has typed this name. Raises InvalidInput."""
+    if not parse_student(name).isprintable():
+        raise InvalidInput("name", name, "printable characters", sentence="Type your name without special characters.")
     return f"{fragment}&student={_quote(name)}"
 
 
 def _read_student(fields: dict[str, str]) -> str:
     name = parse_student(fields.get("student", ""))
-    if len(name) > MAX_NAME_LETTERS or not name.isprintable() or "\ufffd" in name:
+    if len(name) > MAX_NAME_LETTERS or not is_storable(name) or "\ufffd" in name:
         raise MissingFile("the name in this link is damaged: copy all of the link again")
     if "code" in fields and not name:
         raise MissingFile("this link is for a whole class: give it to the command “lesson start”, with your name")

@@ -25,6 +25,7 @@ from app.run.saves.states import find_state, list_states
 from app.run.session import Session
 from app.run.tag import NO_LINK, NOTES, SaveLink, pin_tag, put_tag, read_highlight, read_tag
 from app.run.work import PAUSED, RESULT, continues, is_work, name_bookmarks
+from chain.characters import is_unassigned
 from chain.errors import ChainroomError
 from chain.replay import Bookmark, get_format_version, read
 from chain.simulation.commands import CommandEntry
@@ -92,7 +93,8 @@ def propose_name(saves: Saves, session: Session) -> str:
 
 def save_session(saves: Saves, session: Session, name: str) -> None:
     """Save a run under a new name, or that of its own save. Raises ExistingFile, StorageError, InvalidInput."""
-    name = saves.find_spelling(check_lasting_name(name.strip()))
+    has_stored_letters = all(letter in session.tag.save.name for letter in name if is_unassigned(letter))
+    name = saves.find_spelling(check_lasting_name(name.strip(), is_stored=has_stored_letters))
     document = _record(session)
     document["highlights"] += list_pauses(session)
     with saves.lock(name):

@@ -227,7 +227,7 @@ class Members:
         is_listed = self._controls.naming == "listed"
         if is_listed and name not in self._controls.class_list:
             raise CommandRefused("command/name", "Choose your name as it is on the class list.")
-        check_name(name, self.host.world.setup.rules_version)
+        check_name(name, self.host.world.setup.rules_version, is_stored=is_listed)
         if not (is_listed or self._find_rival(name)):  # “has already joined” is the more helpful message
             check_scripts(name)
 

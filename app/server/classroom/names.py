@@ -13,6 +13,7 @@ from typing import Final
 
 from app.run.address_holders import MARK
 from app.server.errors import Refusal
+from chain.characters import is_unassigned
 from chain.errors import CommandRefused
 from chain.simulation.apply import JOINERS, NAME_LIMIT, is_name
 
@@ -40,12 +41,18 @@ def tidy_name(name: str, rules_version: int) -> str:
     return " ".join(name.split())
 
 
-def check_name(name: str, rules_version: int) -> None:
-    """Refuse names that can't be read or belong to the network. Raises CommandRefused and Refusal."""
-    if not any(unicodedata.category(letter)[0] in "LNPS" for letter in _drop_invisible(name)):
+def check_name(name: str, rules_version: int, *, is_stored: bool = False) -> None:
+    """Refuse names that can't be read or belong to the network. Raises CommandRefused and Refusal.
+
+    A stored name may have letters that only a later Python knows.
+    """
+    has_later_letters = any(map(is_unassigned, name))
+    is_unknown = has_later_letters and not is_stored
+    has_known_letters = any(unicodedata.category(letter)[0] in "LNPS" for letter in _drop_invisible(name))
+    if not (has_known_letters or has_later_letters):
         raise Refusal("name", "Type your name.")
     categories = "".join(unicodedata.category(letter)[0] for letter in name)
-    if not is_name(name, rules_version) or "M" * (MAX_MARKS + 1) in categories:
+    if not is_name(name, rules_version) or is_unknown or "M" * (MAX_MARKS + 1) in categories:
         raise CommandRefused("command/name", f"Choose a name of up to {NAME_LIMIT} letters, digits or signs.")
     if _is_reserved(name):
         raise CommandRefused("command/name", f"{name} is a part of the network. Choose another name.")

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from tinydb.table import Document
 
-from app.base.storage.accounts import LABEL_LIMIT, check_label
+from app.base.storage.accounts import LABEL_LIMIT, check_label, read_label
 from app.base.storage.database import FileKind, Notice, change_database, log_notice, read_entries
 from chain.errors import ChainroomError, InvalidInput
 from chain.units import Address
@@ -149,7 +149,7 @@ def _remove(contacts: list[Contact], contact: Contact) -> None:
 
 
 def _read(document: Document) -> Contact:
-    return Contact(check_label(document["label"]), decode_address(document["address"]))
+    return Contact(read_label(document["label"]), decode_address(document["address"]))
 
 
 def _write(contact: Contact) -> dict[str, str]:

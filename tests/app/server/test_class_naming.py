@@ -185,6 +185,21 @@ async def test_a_removed_name_stays_out_once_names_are_listed_or_generated(room:
     assert (await room.do("Stinky", "GET", "/class/me"))["name"] != "Stinky"
 
 
+async def test_names_from_a_later_unicode_continue_but_are_not_accepted_anew(saves, access, monkeypatch) -> None:
+    joined, listed, new = (f"{name}\U00050000" for name in ("Ana", "Ben", "Cem"))
+    async with open_class(saves, access, monkeypatch, []) as room:
+        with monkeypatch.context() as later_python:
+            later_python.setattr("app.server.classroom.names.is_unassigned", lambda _: False)
+            await room.join(joined, device="phone")
+        await room.restart()
+        assert (await room.do(joined, "GET", "/class/me"))["name"] == joined
+        assert "Choose a name" in await refuse_join(room, new)
+
+        room.classroom.controls.class_list = [listed]
+        await room.do("teacher", "PATCH", "/class/controls", naming="listed")
+        await room.join(listed, device="tablet")
+
+
 def test_numbers_a_full_list_of_confusable_names() -> None:
     spellings = map("".join, product(*((letter, f"{letter}.") for letter in "Anastasia")))
     names, _ = fit_names(list(spellings)[:MAX_LISTED], RULES_VERSION)
