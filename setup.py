@@ -16,7 +16,7 @@ from tempfile import TemporaryDirectory
 # pip runs this file before it reads ``requires-python``.
 if sys.version_info < (3, 14):
     found = f"{sys.version_info.major}.{sys.version_info.minor}"
-    sys.exit(f"chainroom needs Python 3.14 or newer, not {found}: install it from python.org, and repeat the command.")
+    sys.exit(f"chainroom needs Python 3.14 or newer, not {found}: get it at python.org, and use a new environment.")
 
 from setuptools import setup
 from setuptools.command.build_py import build_py

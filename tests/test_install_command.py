@@ -9,15 +9,13 @@ from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
 
-import pexpect
 import pytest
 
 from tests.helpers.installing import ROOT, find_packages, read_readme_command
 from tests.helpers.small_project import SmallProject
 from tests.helpers.small_wheel import write_wheel
 
-pytestmark = pytest.mark.needs("Unix shells")
-START = read_readme_command("start")
+pytestmark = [pytest.mark.e2e, pytest.mark.needs("Unix shells")]
 INSTALL_FOR_TESTS = read_readme_command("test").partition(" && ")[0]
 REINSTALL = ".venv/bin/pip install -q -c requirements.lock ."
 READ_ONLY = """
@@ -37,12 +35,6 @@ def project(tmp_path: Path) -> SmallProject:
     project = SmallProject(tmp_path)
     project.add_environment()
     return project
-
-
-def open_terminal(project: SmallProject, line: str = START, **variables: str) -> pexpect.spawn:
-    variables = project.variables | {"TERM": "xterm"} | variables
-    command = ["-c", line]
-    return pexpect.spawn("sh", command, cwd=project.clone, env=variables, encoding="utf-8", timeout=120)
 
 
 def test_a_fresh_clone_is_installed_from_pips_own_index_with_the_locked_versions(tmp_path: Path) -> None:
@@ -116,7 +108,7 @@ def test_a_setting_that_would_install_elsewhere_is_named(project: SmallProject) 
 def test_ctrl_c_ends_the_installation_and_repeating_it_repairs_the_environment(project: SmallProject) -> None:
     project.run(INSTALL_FOR_TESTS)
     project.write("requirements.lock", "helper==2\n")
-    terminal = open_terminal(project, WAITING_UV="1")
+    terminal = project.open_terminal(WAITING_UV="1")
     terminal.expect(r"Installing packages with uv \(\d+ s\)  Downloading something")
     terminal.sendintr()
     terminal.expect("Repeat the command")
@@ -132,9 +124,9 @@ def test_ctrl_c_ends_the_installation_and_repeating_it_repairs_the_environment(p
 
 
 def test_a_second_installation_waits_until_the_first_has_ended_or_is_killed(project: SmallProject) -> None:
-    first = open_terminal(project, "exec python3 tools/install.py", WAITING_UV="1")
+    first = project.open_terminal("exec python3 tools/install.py", WAITING_UV="1")
     first.expect("Downloading something")
-    second = open_terminal(project)
+    second = project.open_terminal()
     second.expect("Waiting for another installation")
     assert len(project.list_uv_calls()) == 1
     first.kill(signal.SIGKILL)
@@ -271,7 +263,7 @@ def test_pips_question_for_a_password_reaches_the_user(project: SmallProject) ->
     project.publish("helper", "1")
     with HTTPServer(("127.0.0.1", 0), partial(IndexWithPassword, directory=project.folder / "index")) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        terminal = open_terminal(project, PIP_INDEX_URL=f"http://127.0.0.1:{server.server_port}")
+        terminal = project.open_terminal(PIP_INDEX_URL=f"http://127.0.0.1:{server.server_port}")
         terminal.expect(r"\rUser for [\d.:]+: ")
         terminal.sendline("maya")
         terminal.expect("Password: ")
@@ -284,7 +276,7 @@ def test_pips_question_for_a_password_reaches_the_user(project: SmallProject) ->
 
 
 def test_the_modules_that_the_installer_compiles_exist(project: SmallProject) -> None:
-    listing = "cd tools && python3 -c 'from installer.steps import FIRST_MODULES; print(FIRST_MODULES)'"
+    listing = "cd tools && python3 -c 'from installer.packages import FIRST_MODULES; print(FIRST_MODULES)'"
     for name in project.run(listing).stdout.strip().split(", "):
         assert (ROOT / f"{name.replace('.', '/')}.py").is_file()
 

@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.needs("Unix shells")]
 
 ROOT = Path(__file__).parents[1]
 IN_VENV = ("python", "pytest", "ruff", "mypy", "lint-imports", "uv")
-ON_PATH = ("python3", "npm", "chromium-headless-shell", "nginx", "openssl", "cc")
+ON_PATH = ("python3", "npm", "chromium-headless-shell", "nginx", "openssl")
 ON_DESKTOP = ("Xvfb", "xfce4-terminal", "xdotool", "xclip")
 STAND_IN = """#!/bin/sh
 call="${0##*/} $*"

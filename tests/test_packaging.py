@@ -24,11 +24,13 @@ PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["
 OURS = ("app", "chain", "chainroom")
 GPL_FOLDER = "chain/contracts/library/rules_6"
 INSTALLER = (
+    ".python-version",
     "tools/install.py",
     "tools/prepare_venv.py",
     *(f"tools/installer/{path.name}" for path in (ROOT / "tools/installer").glob("*.py")),
 )
 OF_PYODIDE = ("js", "pyodide")
+IN_OWN_FOLDER = ("vyper",)
 NOT_EVERYWHERE = {"blake2b": ["blake2b-py"], "sha3": ["safe-pysha3"]}
 """Modules that may not be installed, and whose packages have other names."""
 IMPORT = re.compile(r"^ *(?:from (\w+)[\w.]* import |import (\w+)[\w.]*(?: as \w+)?(?: +#.*)?$)", re.MULTILINE)
@@ -42,6 +44,7 @@ def copy_scripts(project: Path) -> None:
     for name in ("setup.py", *INSTALLER):
         (project / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, project / name)
+    (project / "pyproject.toml").touch()
 
 
 def test_every_imported_package_is_declared() -> None:
@@ -50,7 +53,7 @@ def test_every_imported_package_is_declared() -> None:
     declared = {canonicalize_name(Requirement(line).name) for line in lines}
     sources = [path.read_text(encoding="utf-8") for folder in OURS for path in (ROOT / folder).rglob("*.py")]
     imported = {match[1] or match[2] for source in sources for match in IMPORT.finditer(source)}
-    imported -= {*sys.stdlib_module_names, *OURS, *OF_PYODIDE}
+    imported -= {*sys.stdlib_module_names, *OURS, *OF_PYODIDE, *IN_OWN_FOLDER}
     assert {"numpy", "nacl", "uvicorn"} <= imported
 
     packages = {**packages_distributions(), **NOT_EVERYWHERE}
@@ -75,20 +78,40 @@ def test_nothing_is_pinned_to_a_pre_release(name: str) -> None:
     assert [version for version in of_npm if "-" in version] == []
 
 
-@pytest.mark.parametrize("script", ["setup.py", "tools/install.py"])
-def test_refuses_an_old_python_in_one_sentence(script: str, tmp_path: Path) -> None:
+def run_with_old_python(script: str, folder: Path, **variables: str) -> subprocess.CompletedProcess[str]:
     program = """
 import collections, pathlib, runpy, subprocess, sys
-sys.version_info = collections.namedtuple("Version", "major minor micro")(3, 12, 1)
+sys.version_info = collections.namedtuple("Version", "major minor micro")(3, 13, 1)
 runpy.run_path(sys.argv.pop(), run_name="__main__")
 """
-    copy_scripts(tmp_path)
-    command = [sys.executable, "-c", program, tmp_path / script]
-    ended = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    copy_scripts(folder)
+    command = [sys.executable, "-X", "utf8", "-c", program, folder / script]
+    variables = os.environ | variables
+    return subprocess.run(command, cwd=folder, env=variables, capture_output=True, encoding="utf-8", check=False)
+
+
+@pytest.mark.parametrize("script", ["setup.py", "tools/install.py"])
+def test_refuses_an_old_python_in_one_sentence(script: str, tmp_path: Path) -> None:
+    ended = run_with_old_python(script, tmp_path)
     [sentence] = ended.stderr.splitlines()
     assert ended.returncode == 1
-    assert f"needs Python {PROJECT['requires-python'].removeprefix('>=')} or newer, not 3.12" in sentence
+    assert f"needs Python {PROJECT['requires-python'].removeprefix('>=')} or newer, not 3.13" in sentence
     assert not (tmp_path / ".venv").exists()
+
+
+@pytest.mark.parametrize(
+    ("installed", "command"),
+    [
+        ("3.15.0", "PYENV_VERSION=3.15.0 pyenv exec python3 "),
+        ("3.13.9", "pyenv install 3.14 && PYENV_VERSION=3.14 pyenv exec python3 "),
+    ],
+)
+def test_with_pyenv_an_old_python_names_a_version_that_pyenv_has_or_installs(
+    installed: str, command: str, tmp_path: Path
+) -> None:
+    (tmp_path / "versions" / installed).mkdir(parents=True)
+    ended = run_with_old_python("tools/install.py", tmp_path, PYENV_ROOT=str(tmp_path))
+    assert f"“{command}{tmp_path / 'tools/install.py'}”" in ended.stderr
 
 
 def find_install_command(location: str) -> str:

@@ -29,7 +29,7 @@ GENERATED: Final = (".git", ".venv*", ".*_cache", "__pycache__", "*.egg-info", "
 
 
 def install() -> int:
-    """Install the wheel with the extra ``test``. An earlier environment of this Python keeps its other packages."""
+    """Install the wheel with the extra ``test``, and Vyper. An environment of this Python keeps its other packages."""
     version = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
     wheel = ROOT / "dist" / f"chainroom-{version}-py3-none-any.whl"
     if not wheel.exists():
@@ -38,7 +38,15 @@ def install() -> int:
         venv.create(ENVIRONMENT, clear=True, with_pip=True, symlinks=sys.platform != "win32")
     pip = [PYTHON, "-I", "-m", "pip", "--quiet", "--disable-pip-version-check"]
     subprocess.run([*pip, "--quiet", "uninstall", "--yes", "chainroom"], check=True)  # pip keeps an equal version
-    return subprocess.call([*pip, "install", "--constraint", ROOT / "requirements.lock", f"{wheel}[test]"])
+    exit_code = subprocess.call([*pip, "install", "--constraint", ROOT / "requirements.lock", f"{wheel}[test]"])
+    return exit_code or install_vyper()
+
+
+def install_vyper() -> int:
+    """Run the command that the installed program gives for Vyper."""
+    ask = "from app.views.contracts.compiler import INSTALL; print(INSTALL)"
+    command = subprocess.check_output([PYTHON, "-I", "-X", "utf8", "-c", ask], encoding="utf-8")
+    return subprocess.call(command.strip(), shell=True)
 
 
 def run_in_environment(*arguments: str | Path, folder: Path = ROOT) -> int:

@@ -17,6 +17,7 @@ from typing import Final
 
 ROOT: Final = Path(__file__).resolve().parents[1]
 LOCK: Final = ROOT / "requirements.lock"
+VYPER: Final = ROOT / "app/views/contracts/vyper.txt"
 PYTHONS: Final = ("3.14", "3.15")
 SYSTEMS: Final = {
     "Linux x86-64": (
@@ -85,14 +86,20 @@ def find_wheels(requirements: list[str], python: str, system: str, *options: str
 
 
 def check(python: str, system: str) -> tuple[bool, str]:
-    """Return whether both installations find wheels, and a line for the report."""
+    """Return whether all installations find wheels, and a line for the report."""
+    locked = f"--constraint={LOCK}"
+    installations = {
+        "packages": (read_requirements(), locked),
+        "with all extras": (read_requirements("test", "fast", "cluster"), locked),
+        "for Vyper": ([f"--requirement={VYPER}"], "--no-deps"),
+    }
     counts = []
-    for extras in ([], ["test", "fast", "cluster"]):
+    for title, (requirements, option) in installations.items():
         try:
-            counts.append(len(find_wheels(read_requirements(*extras), python, system, f"--constraint={LOCK}")))
+            counts.append(f"{len(find_wheels(requirements, python, system, option))} {title}")
         except subprocess.CalledProcessError as error:
-            return False, f"{python}  {system:15} FAILED {extras or ''}\n{error.stderr}"
-    return True, f"{python}  {system:15} {counts[0]} packages, {counts[1]} with all extras"
+            return False, f"{python}  {system:15} FAILED {title}\n{error.stderr}"
+    return True, f"{python}  {system:15} {', '.join(counts)}"
 
 
 def main(pythons: list[str]) -> int:

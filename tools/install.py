@@ -24,8 +24,10 @@ def main() -> int:
     prepare_venv.check_python()
 
     from installer.lock import lock_folder
+    from installer.progress import interrupt_on_signals
     from installer.steps import install
 
+    interrupt_on_signals()
     with lock_folder():
         return install(is_for_tests)
 

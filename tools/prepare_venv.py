@@ -1,7 +1,6 @@
-"""Prepare the project's folder .venv for an installation with pip, without using the network.
+"""Checks the folder, this Python and the project's environment .venv, without using the network.
 
-An environment that works is kept, with its Python and its extras. Anything else there is replaced, such as the
-environment of too old a Python. That Python must be able to run this file, so it uses nothing new.
+Too old a Python must be able to run this file, so it uses nothing new.
 """
 
 import os
@@ -14,8 +13,6 @@ ENVIRONMENT = PROJECT / ".venv"
 PROGRAMS = ENVIRONMENT / ("Scripts" if sys.platform == "win32" else "bin")
 PYTHON = str(PROGRAMS / "python")
 IS_PYTHON_TOO_OLD = sys.version_info < (3, 14)
-CREATE = [sys.executable, "-m", "venv", "--clear", str(ENVIRONMENT)]
-ADD_PIP = [PYTHON, "-m", "ensurepip", "--default-pip"]
 
 
 def succeeds(*command: str) -> bool:
@@ -43,13 +40,16 @@ def find_pips_folder() -> "Path | None":
     return Path(folder).resolve() if folder and os.path.isdir(folder) else None
 
 
+def has_own_pip() -> bool:
+    """Return whether the environment's pip runs, and installs there."""
+    pips_folder = find_pips_folder()
+    return pips_folder is not None and ENVIRONMENT.resolve() in pips_folder.parents
+
+
 def is_worth_keeping() -> bool:
     """Return whether chainroom can be installed into the environment, even if it doesn't start there at present."""
-    pips_folder = find_pips_folder()
-    if pips_folder is None:
-        return is_installed()
-    is_own = ENVIRONMENT.resolve() in pips_folder.parents
-    return is_own and succeeds(PYTHON, "-c", "import sys; sys.exit(sys.version_info < (3, 14))")
+    is_usable = has_own_pip() or (find_pips_folder() is None and is_installed())  # uv leaves pip out
+    return is_usable and succeeds(PYTHON, "-c", "import sys; sys.exit(sys.version_info < (3, 14))")
 
 
 def check_folder() -> None:
@@ -62,16 +62,16 @@ def check_python() -> None:
     """Exit if this Python is too old."""
     if IS_PYTHON_TOO_OLD:
         found = f"{sys.version_info.major}.{sys.version_info.minor}"
-        advice = "install it from python.org, and repeat the command"
-        sys.exit(f"chainroom needs Python 3.14 or newer, not {found}: {advice}.")
+        sys.exit(f"chainroom needs Python 3.14 or newer, not {found}: {advise_on_python()}.")
 
 
-def choose_preparation() -> "list[str] | None":
-    """Return the command that prepares the environment, if it needs one. Warn if that replaces it."""
-    if is_worth_keeping():
-        has_pip = (PROGRAMS / "pip").exists() or (PROGRAMS / "pip.exe").exists()
-        return None if has_pip else ADD_PIP  # uv leaves pip out
-    check_python()
-    if ENVIRONMENT.exists():
-        print(f"Replacing {ENVIRONMENT}, which doesn't work here. Install any extras again.", file=sys.stderr)
-    return CREATE
+def advise_on_python() -> str:
+    """Return how to get a newer Python. If pyenv lacks the one in .python-version, it starts the system's."""
+    if "PYENV_ROOT" not in os.environ:
+        return "install it from python.org, and run the command with it"
+    installed = sorted(Path(os.environ["PYENV_ROOT"], "versions").glob("3.1[4-9].*"))
+    version = installed[0].name if installed else "3.14"
+    command = f"PYENV_VERSION={version} pyenv exec python3 {' '.join(sys.argv)}"
+    if not installed:
+        command = f"pyenv install {version} && {command}"
+    return f"with pyenv, run “{command}” once, and then repeat the command"

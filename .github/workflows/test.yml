@@ -74,7 +74,7 @@ jobs:
         with:
           name: dist
           path: dist
-      - name: Install the wheel, run the main commands and the quick tests
+      - name: Install the wheel and Vyper, run the main commands and the quick tests
         run: python tools/check_installed.py
       - name: Run the other tests of what earlier releases promised
         if: runner.os == 'Linux'

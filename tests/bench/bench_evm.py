@@ -30,6 +30,7 @@ from typing import Any
 from bench_interface import CHAINROOM, ROOT
 
 from app.server.rpc.chains import list_accounts
+from app.views.contracts.compiler import compile_vyper
 from chain.contracts.abi import encode_arguments, read_abi
 from chain.contracts.ethereum_transaction import EthereumEnvelope, sign_ethereum
 from chain.contracts.evm import Account, Context, MemoryHost, Message, execute_message
@@ -116,8 +117,6 @@ def compare(name: str, ours: Turn, theirs: Turn, peer: str) -> float:
 
 def compile_workloads() -> Iterator[tuple[str, str, bytes, str]]:
     """Yield the compiler, name, code and function of each workload."""
-    from vyper import compile_code
-
     sources = {"Workloads.sol": {"content": (SOURCES / "Workloads.sol").read_text(encoding="utf-8")}}
     for compiler, options in (("Solidity", {}), ("Solidity via IR", {"viaIR": True})):
         settings = {"optimizer": {"enabled": True}, "outputSelection": {"*": {"*": ["evm.deployedBytecode.object"]}}}
@@ -127,9 +126,9 @@ def compile_workloads() -> Iterator[tuple[str, str, bytes, str]]:
         for name, contract in contracts["Workloads.sol"].items():
             yield compiler, name, bytes.fromhex(contract["evm"]["deployedBytecode"]["object"]), "run"
     source = (SOURCES / "workloads.vy").read_text(encoding="utf-8")
-    compiled = compile_code(source, output_formats=["bytecode_runtime", "abi"])
-    for function in compiled["abi"]:
-        yield "Vyper", function["name"], bytes.fromhex(compiled["bytecode_runtime"][2:]), function["name"]
+    artifact = compile_vyper(source, "workloads")
+    for function in artifact.abi.functions:
+        yield "Vyper", function.name, artifact.runtime, function.name
 
 
 def call_ours(code: bytes, data: bytes) -> tuple[float, int]:

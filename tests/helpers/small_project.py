@@ -1,35 +1,21 @@
-"""A stand-in for a clone of chainroom that installs in seconds and offline, with the real installer.
-
-Its uv is the real one, kept offline, behind a wrapper that notes each call and can be told to fail or to wait.
-"""
+"""A stand-in for a clone of chainroom that installs in seconds and offline, with the real installer."""
 
 import json
 import os
 import shutil
 import subprocess
 import sys
-import venv
 from pathlib import Path
 
-import pip
-import uv
+import pexpect
 
 from tests.helpers import small_wheel
 from tests.helpers.installing import ROOT, find_packages, read_readme_command
+from tests.helpers.small_environment import create_environment
 
+START = read_readme_command("start")
 PYPROJECT = '[build-system]\nrequires = []\nbuild-backend = "small_wheel"\nbackend-path = ["."]\n'
-UV_WRAPPER = f"""
-import json, os, pathlib, sys, time
-with open("../uv-calls.jsonl", "a") as calls:
-    print(json.dumps({{"arguments": sys.argv[1:], "variables": dict(os.environ)}}), file=calls)
-if os.environ.get("FAILING_UV"):
-    sys.exit("error: uv can't do it")
-if os.environ.get("WAITING_UV"):
-    print("Downloading something", flush=True)
-    time.sleep(600)
-os.execv({uv.find_uv_bin()!r}, ["uv", *sys.argv[1:], "--offline"])
-"""
-PIP_LAUNCHER = "#!{python}\nimport runpy\nrunpy.run_module('pip', run_name='__main__')\n"
+OWN_VERSION = f"{sys.version_info.major}.{sys.version_info.minor}"
 
 
 class SmallProject:
@@ -44,6 +30,8 @@ class SmallProject:
         shutil.copy(small_wheel.__file__, self.clone)
         self.write("pyproject.toml", PYPROJECT)
         self.write("requirements.lock", "helper==1\n")
+        self.write(".python-version", f"{OWN_VERSION}\n")
+        self.write("app/views/contracts/vyper.txt", "")
         self.write("needs.txt", "")
         self.write("app/__init__.py", "")
         self.change_source("first")
@@ -77,17 +65,7 @@ class SmallProject:
         return folder.parent.as_uri()
 
     def add_environment(self) -> None:
-        """Create .venv with pip and uv. Borrowing the tests' pip is much faster than installing one."""
-        environment = self.clone / ".venv"
-        venv.create(environment, symlinks=True)
-        packages = find_packages(environment)
-        shutil.copytree(Path(pip.__file__).parent, packages / "pip")
-        link = self.folder / "python"  # a path with a space can't follow #!
-        link.write_text(f'#!/bin/sh\nexec "{environment}/bin/python" "$@"\n')
-        link.chmod(0o755)
-        self.write(".venv/bin/pip", PIP_LAUNCHER.format(python=f"/bin/sh {link}")).chmod(0o755)
-        wrapper = small_wheel.write_wheel(self.folder, "uv", "1", {"uv/__main__.py": UV_WRAPPER})
-        shutil.unpack_archive(wrapper, packages, "zip")
+        create_environment(self.clone / ".venv")
 
     def run(self, command: str, **variables: str) -> subprocess.CompletedProcess[str]:
         shell = ["sh", "-c", command]
@@ -96,7 +74,11 @@ class SmallProject:
 
     def start(self, **variables: str) -> subprocess.CompletedProcess[str]:
         """Run the README's first command."""
-        return self.run(read_readme_command("start"), **variables)
+        return self.run(START, **variables)
+
+    def open_terminal(self, line: str = START, **variables: str) -> pexpect.spawn:
+        variables = self.variables | {"TERM": "xterm"} | variables
+        return pexpect.spawn("sh", ["-c", line], cwd=self.clone, env=variables, encoding="utf-8", timeout=120)
 
     def list_uv_calls(self) -> list[dict]:
         path = self.folder / "uv-calls.jsonl"

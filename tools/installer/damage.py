@@ -11,7 +11,12 @@ from installer.record import list_locked_packages, list_metadata_folders
 
 def list_damaged_packages() -> list[str]:
     """Return the names of the locked packages, and of chainroom, that lack a file or a part of one."""
-    return [_get_name(folder) for folder in _list_folders() if any(_iter_damaged_files(folder))]
+    return [_get_name(folder) for folder in _list_folders() if is_damaged(folder)]
+
+
+def is_damaged(folder: Path) -> bool:
+    """Return whether the package with this folder of metadata is missing, or lacks a file or a part of one."""
+    return any(_iter_damaged_files(folder))
 
 
 def remove_damaged_metadata() -> None:
@@ -40,11 +45,12 @@ def _iter_damaged_files(folder: Path) -> Iterator[str]:
     packages = str(folder.parent)
     for file, size in sizes.items():
         is_fixed = not file.startswith("..") and not file.endswith(".pyc")  # commands and caches are rewritten
-        if is_fixed and size.isdecimal() and _measure(os.path.join(packages, file)) < int(size):
+        if is_fixed and size.isdecimal() and measure_file(os.path.join(packages, file)) < int(size):
             yield file
 
 
-def _measure(path: str) -> int:
+def measure_file(path: str | Path) -> int:
+    """Return the size of a file, or -1 if it is missing."""
     try:
         return os.path.getsize(path)
     except OSError:

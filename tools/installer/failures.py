@@ -13,6 +13,10 @@ NOT_FOUND: Final = (
 )
 
 
+class InstallationFailed(Exception):
+    """Its text gives the cause and the next step."""
+
+
 @dataclass(frozen=True)
 class Cause:
     """A common reason for a failure."""

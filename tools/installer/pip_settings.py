@@ -43,8 +43,10 @@ def find_other_destination(settings: Settings) -> str | None:
     return next((name for name in DESTINATIONS if name in settings), None)
 
 
-def reaches_pypi_directly(settings: Settings) -> bool:
+def may_use_uv(settings: Settings | None) -> bool:
     """Return whether pip would itself ask PyPI, without a proxy of its own. It may have other sources too."""
+    if settings is None or find_other_destination(settings):
+        return False
     is_replaced = any(url.rstrip("/") != PYPI for url in settings.get("index-url", []))
     is_disabled = any(value.lower() not in FALSE for value in settings.get("no-index", []))
     if is_replaced or is_disabled or "proxy" in settings:

@@ -11,13 +11,17 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from io import BufferedReader
 from typing import Final
 
+from installer.failures import InstallationFailed, explain_failure
+
 REDRAW_S: Final = 0.1
+PATIENCE_S: Final = 60
+MEASURE_EVERY_S: Final = 2
 TIME_TO_STOP_S: Final = 2
 SPINNER: Final = "|/-\\"
 DONE: Final = "done"
@@ -33,13 +37,36 @@ class Outcome:
     output: str
 
 
+def interrupt_on_signals() -> None:
+    """Treat a request to end, and a closed terminal, like Ctrl+C, so that the installer tidies up."""
+    for name in ("SIGTERM", "SIGHUP"):
+        number = getattr(signal, name, None)
+        if number and signal.getsignal(number) == signal.SIG_DFL:
+            signal.signal(number, signal.default_int_handler)
+
+
 def say(text: str) -> None:
     """Print a line."""
     print(text, file=sys.stderr, flush=True)
 
 
-def run_step(title: str, command: Sequence[str], variables: Mapping[str, str] = os.environ) -> Outcome:
-    """Run a command under a title. Raise ``KeyboardInterrupt`` if Ctrl+C ends it."""
+def require_step(title: str, command: Sequence[str], variables: Mapping[str, str] = os.environ) -> None:
+    """Like ``run_step``, but raise InstallationFailed if the command fails."""
+    outcome = run_step(title, command, variables)
+    if not outcome.has_succeeded:
+        raise InstallationFailed(explain_failure(outcome.output))
+
+
+def run_step(
+    title: str,
+    command: Sequence[str],
+    variables: Mapping[str, str] = os.environ,
+    measure_progress: Callable[[bytearray], int] | None = None,
+) -> Outcome:
+    """Run a command under a title. Raise ``KeyboardInterrupt`` if Ctrl+C ends it.
+
+    ``measure_progress`` is given the output so far. If its answer stays the same for a minute, the step fails.
+    """
     line = _StatusLine(title)
     variables = {**variables, "PYTHONIOENCODING": "utf-8", "PYTHONUNBUFFERED": "1", "NO_COLOR": "1"}
     try:
@@ -50,10 +77,15 @@ def run_step(title: str, command: Sequence[str], variables: Mapping[str, str] = 
     output = bytearray()
     reader = threading.Thread(target=_collect, args=(process.stdout, output), daemon=True)
     reader.start()
+    watch = _Watch(measure_progress) if measure_progress else None
     try:
         while reader.is_alive():
             line.update(output.decode(errors="replace"))
             reader.join(REDRAW_S)
+            if watch and watch.has_stalled(output):
+                _stop(process)
+                line.finish("given up after a minute without progress")
+                return Outcome(False, output.decode(errors="replace"))
         if process.wait() in INTERRUPTED:
             raise KeyboardInterrupt
     except KeyboardInterrupt:
@@ -76,6 +108,25 @@ def _stop(process: subprocess.Popen[bytes]) -> None:
         process.wait(TIME_TO_STOP_S)
     process.terminate()
     process.wait()
+
+
+class _Watch:
+    def __init__(self, measure: Callable[[bytearray], int]) -> None:
+        self._measure = measure
+        self._progress = 0
+        self._measured_s = self._changed_s = time.monotonic()
+
+    def has_stalled(self, output: bytearray) -> bool:
+        """Return whether the step has made no progress for too long."""
+        now_s = time.monotonic()
+        if now_s - self._measured_s < MEASURE_EVERY_S:
+            return False
+        self._measured_s = now_s
+        progress = self._measure(output)
+        if progress != self._progress:
+            self._progress = progress
+            self._changed_s = now_s
+        return now_s - self._changed_s >= PATIENCE_S
 
 
 class _StatusLine:

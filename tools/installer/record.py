@@ -80,10 +80,26 @@ def is_editable() -> bool:
 
 def list_locked_packages() -> list[str]:
     """Return the installed packages that the lock file has a version for, as ``name-version``."""
-    lock = (PROJECT / "requirements.lock").read_text(encoding="utf-8")
-    locked = {line.partition("==")[0].replace("-", "_") for line in lock.splitlines()}
+    locked = _list_locked_names()
     installed = [folder.stem.lower() for folder in list_metadata_folders("*")]
     return [package for package in installed if package.partition("-")[0] in locked]
+
+
+def list_names() -> set[str]:
+    """Return the names of the installed packages."""
+    return {folder.name.lower().partition("-")[0] for folder in list_metadata_folders("*")}
+
+
+def list_added_names() -> set[str]:
+    """Return the names of the packages that the user has added: those that neither lock file, old or new, lists."""
+    last = read_record()
+    earlier = {package.partition("-")[0] for package in last.packages} if last else set()
+    return list_names() - _list_locked_names() - earlier - {"chainroom", "pip"}
+
+
+def _list_locked_names() -> set[str]:
+    lock = (PROJECT / "requirements.lock").read_text(encoding="utf-8")
+    return {line.partition("==")[0].replace("-", "_") for line in lock.splitlines()}
 
 
 def list_metadata_folders(package: str) -> list[Path]:

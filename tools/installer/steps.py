@@ -1,58 +1,30 @@
-"""The steps of an installation: the environment, then uv if it may be used, and otherwise pip."""
+"""The steps of an installation: the environment, the packages, and Vyper."""
 
-import os
 import time
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Final
 
-from prepare_venv import ENVIRONMENT, PROGRAMS, PROJECT, PYTHON, choose_preparation, is_installed
+from prepare_venv import ENVIRONMENT, PROGRAMS, PROJECT, is_installed, is_worth_keeping
 
-from installer import pip_settings, record
-from installer.damage import list_damaged_packages, remove_damaged_metadata
-from installer.failures import explain_failure
-from installer.progress import run_step, say
+from installer import environment, interpreter, record, vyper
+from installer.damage import list_damaged_packages
+from installer.failures import InstallationFailed, explain_failure
+from installer.interpreter import OWN, OWN_VERSION, WANTED
+from installer.packages import EDITABLE, UNFINISHED, Plan, install_packages
+from installer.progress import require_step, say
 
-LOCKED: Final = ("--constraint", "requirements.lock")
-PIP_INSTALL: Final = (*pip_settings.PIP, "install", *LOCKED, "--no-user", "--progress-bar=off")
-GET_UV: Final = (*PIP_INSTALL, "--only-binary=:all:", "--no-input", "--retries=1", "uv")
-UV_INSTALL: Final = (PYTHON, "-m", "uv", "pip", "install", *LOCKED, "--python", PYTHON, "--no-config")
-HARMLESS_UV_VARIABLES: Final = ("UV_CACHE_DIR", "UV_NO_CACHE", "UV_LINK_MODE", "UV_HTTP_TIMEOUT")
-"""Others could choose an index, a version or an environment that pip wouldn't."""
-FIRST_MODULES: Final = "app.cli.root, app.terminal.application, app.run.session, app.terminal.views.network.network"
-WARM_UP: Final = (PYTHON, "-I", "-c", f"import {FIRST_MODULES}")
-"""uv compiles no module. This compiles those that a start needs, in a fraction of the time for all of them."""
 PROGRAM: Final = PROGRAMS / "chainroom"
-UNFINISHED: Final = ENVIRONMENT / "chainroom-unfinished"
-"""Exists while packages are being replaced, so it remains after an interruption. It holds the kind of installation."""
-EDITABLE: Final = "editable"
-
-
-class InstallationFailed(Exception):
-    """Its text gives the cause and the next step."""
-
-
-@dataclass(frozen=True)
-class Plan:
-    """What is to be installed."""
-
-    is_editable: bool
-    has_tests: bool
-    is_repair: bool
-    """Whether the packages that are there can't be trusted to be complete."""
-    damaged: frozenset[str] = frozenset()
-    """Packages that are known to be incomplete. They may belong to an extra, so they are asked for by name."""
-
-    @property
-    def arguments(self) -> list[str]:
-        """The project, as pip and uv expect it."""
-        project = ".[test]" if self.has_tests else "."
-        repair = ["--force-reinstall", *sorted(self.damaged - {"chainroom"})] if self.is_repair else []
-        return [*repair, "--editable", project] if self.is_editable else [*repair, project]
+FEATURES: Final = {
+    "bip_utils": "the wallet doesn't show addresses on real blockchains",
+    "py_arkworks_bls12381": "development chains lack the precompiles 10 to 17",
+}
+"""Packages that a newer Python may not get, and what that changes."""
+MAX_NAMED: Final = 12
 
 
 def install(is_for_tests: bool) -> int:
     """Bring .venv up to date, and return the exit code. Print nothing if it already is."""
+    environment.put_back()
     was_interrupted = UNFINISHED.exists()
     was_editable = record.is_editable() or (was_interrupted and UNFINISHED.read_text(encoding="utf-8") == EDITABLE)
     is_editable = is_for_tests or was_editable
@@ -61,71 +33,79 @@ def install(is_for_tests: bool) -> int:
     last = record.read_record()
     is_current = last is not None and record.is_current(last, source) and (last.has_tests or not is_for_tests)
     is_whole = last is not None and set(list_damaged_packages()) <= set(last.incomplete)
-    if is_current and is_whole and starts and not was_interrupted:
+    is_ready = is_current and is_whole and starts and not was_interrupted
+    if is_ready and not _can_switch():
+        vyper.complete()
         return 0
 
     say(f"Installing chainroom into {ENVIRONMENT.relative_to(PROJECT)}. This may take a minute.")
     started_s = time.monotonic()
+    extras = frozenset(["test"] if is_for_tests else [])
+    plan = Plan(is_editable, extras, is_repair=was_interrupted or (is_current and not starts))
     try:
-        if preparation := choose_preparation():
-            _require("Preparing the environment", preparation)
-        is_repair = UNFINISHED.exists() or (is_current and not starts)
-        _install_packages(Plan(is_editable, is_for_tests, is_repair))
-        _require("Checking that it starts", [str(PROGRAM), "--version"])
-        record.write_record(source, is_for_tests, list_damaged_packages())
+        _build(plan, source)
     except (InstallationFailed, OSError) as failure:
         say(f"\n{explain_failure(str(failure)) if isinstance(failure, OSError) else failure}")
+        if is_ready:
+            say(f"Until then, chainroom stays on Python {environment.read_version()}.")
+            return 0
         if is_installed():
             say(f"You can still start the version that was installed before, with {PROGRAM.relative_to(PROJECT)}")
         return 1
     say(f"Installed in {time.monotonic() - started_s:.0f} s.")
+    _name_missing_features()
     return 0
 
 
-def _install_packages(plan: Plan) -> None:
-    settings = pip_settings.read_settings()
-    if settings and (name := pip_settings.find_other_destination(settings)):
-        raise InstallationFailed(
-            f"pip's setting '{name}' would install chainroom outside .venv. Remove it, and repeat the command."
-        )
-    may_use_uv = settings is not None and pip_settings.reaches_pypi_directly(settings)
-    plan = _prepare_repair(plan)
-    UNFINISHED.write_text(EDITABLE if plan.is_editable else "copy", encoding="utf-8")
-    try:
-        if not (may_use_uv and _install_with_uv(plan)):
-            command = [*PIP_INSTALL, *_prepare_repair(plan).arguments]  # uv may have left a package half installed
-            _require("Installing packages with pip", command, os.environ | pip_settings.NOT_QUIET)
-    except InstallationFailed:
-        if not plan.is_repair:  # the next attempt finds any damage by itself
-            UNFINISHED.unlink()
-        raise
-    UNFINISHED.unlink()
+def _can_switch() -> bool:
+    """Return whether the wanted Python has been installed since the environment was made with another one."""
+    return environment.read_version() != WANTED and interpreter.find_installed() is not None
 
 
-def _prepare_repair(plan: Plan) -> Plan:
-    """Let damaged packages be replaced, and return a plan that does so."""
-    damaged = list_damaged_packages()
-    if not damaged:
-        return plan
-    remove_damaged_metadata()
-    return replace(plan, is_repair=True, damaged=plan.damaged.union(damaged))
+def _build(plan: Plan, source: str) -> None:
+    """Install everything. A new environment gets the extras of the old one."""
+    old_extras = environment.list_extras()
+    added = record.list_added_names()
+    with environment.keep_previous():
+        is_new = _prepare_environment()
+        if is_new:
+            plan = replace(plan, extras=plan.extras | old_extras, is_repair=False)
+        install_packages(plan)
+        require_step("Checking that it starts", [str(PROGRAM), "--version"])
+        vyper.complete()
+        record.write_record(source, "test" in plan.extras, list_damaged_packages())
+    if lost := sorted(added - record.list_names()):
+        names = ", ".join(lost[:MAX_NAMED]) + (", …" if len(lost) > MAX_NAMED else "")
+        say(f"The old environment also had {names}. Add those that you need with pip.")
 
 
-def _install_with_uv(plan: Plan) -> bool:
-    if not run_step("Fetching uv, a faster installer", GET_UV).has_succeeded:
+def _prepare_environment() -> bool:
+    """Give .venv the wanted Python, or else keep its own or take this one. Return whether it is new."""
+    is_kept = is_worth_keeping()
+    if is_kept and environment.read_version() == WANTED:
+        environment.add_pip()
         return False
-    variables = {name: value for name, value in os.environ.items() if not name.startswith("UV_")}
-    variables |= {name: os.environ[name] for name in HARMLESS_UV_VARIABLES if name in os.environ}
-    variables["UV_SYSTEM_CERTS"] = "true"
-    variables.pop("PYTHONDONTWRITEBYTECODE", None)  # each stage of the build would compile setuptools again
-    command = [*UV_INSTALL, "--reinstall-package=chainroom", *plan.arguments]
-    if not run_step("Installing packages with uv", command, variables).has_succeeded:
-        return False
-    run_step("Preparing the first start", WARM_UP)
+    python = interpreter.find_installed()
+    if python is None:
+        if not is_kept:
+            environment.create(OWN, OWN_VERSION)
+        environment.add_pip()
+        python = interpreter.download()
+    if python is None:
+        return not is_kept
+    if OWN_VERSION != WANTED:
+        say(f"Using Python {WANTED} ({python}), because some packages have no build for {OWN_VERSION} yet.")
+    environment.create(python, WANTED)
     return True
 
 
-def _require(title: str, command: Sequence[str], variables: Mapping[str, str] = os.environ) -> None:
-    outcome = run_step(title, command, variables)
-    if not outcome.has_succeeded:
-        raise InstallationFailed(explain_failure(outcome.output))
+def _name_missing_features() -> None:
+    version = environment.read_version()
+    if version == WANTED:
+        return
+    installed = record.list_names()
+    effects = [effect for package, effect in FEATURES.items() if package not in installed]
+    say(f"Python {WANTED} was neither found nor downloaded, so chainroom runs on {version}.")
+    if effects:
+        say(f"There, {', and '.join(effects)}.")
+    say(f"To switch, install Python {WANTED}, and repeat the command. See “Systems” in docs/installing.md.")

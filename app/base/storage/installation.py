@@ -3,7 +3,9 @@
 import os
 import shlex
 import shutil
+import site
 import sys
+from collections.abc import Sequence
 from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
@@ -25,13 +27,26 @@ def name_program() -> str:
 
 def name_command(*words: str) -> str:
     """Return a command of this installation, quoted for this system's shell."""
+    return f"{name_program()} {_quote(words)}"
+
+
+def find_own_folder(name: str) -> Path:
+    """Return a folder for packages that must stay apart. Outside a virtual environment, it is the user's."""
+    is_virtual = sys.prefix != sys.base_prefix
+    if is_virtual:
+        return Path(sys.prefix, name)
+    return Path(f"{site.getusersitepackages()}-chainroom", name)
+
+
+def name_install(requirements: Path, folder: Path) -> str:
+    """Return the command that fills a folder with exactly a file's packages. Environments made by uv have no pip."""
+    with_pip = (sys.executable, "-m", "pip", "install", "--no-user", "--upgrade")
+    with_uv = ("uv", "pip", "install", "--python", sys.executable, "--reinstall")
+    installer = with_pip if find_spec("pip") else with_uv
+    return _quote((*installer, "--no-deps", "--target", str(folder), "-r", str(requirements)))
+
+
+def _quote(words: Sequence[str]) -> str:
     import subprocess  # slow to import, and rarely needed
 
-    return f"{name_program()} {subprocess.list2cmdline(words) if os.name == 'nt' else shlex.join(words)}"
-
-
-def name_install(*packages: str) -> str:
-    """Return the command that adds packages to this installation. Environments made by uv have no pip."""
-    python = _write(sys.executable)
-    installer = f"{python} -m pip install" if find_spec("pip") else f"uv pip install --python {python}"
-    return " ".join((installer, *packages))
+    return subprocess.list2cmdline(words) if os.name == "nt" else shlex.join(words)

@@ -13,9 +13,10 @@ from typing import Final
 import msgspec
 
 from app.base.background import IS_POSSIBLE
-from app.base.storage.installation import name_install
+from app.base.storage.installation import find_own_folder, name_install
 from app.run.contracts.compiler_problem import CompilerProblem
 from app.run.contracts.own_contracts import NewContract
+from app.views.contracts.compiler_worker import EXIT_NOT_INSTALLED
 from chain.contracts.artifact import Artifact, read_artifact
 from chain.errors import ChainroomError, InvalidInput
 
@@ -23,10 +24,13 @@ MAX_SOURCE_BYTES: Final = 100_000
 TIMEOUT_S: Final = 30
 """An ERC-20 token compiles in about a second."""
 MEMORY_BYTES: Final = 2 << 30
+FOLDER: Final = find_own_folder("vyper")
+"""Vyper needs older packages than chainroom, so only the subprocess reads them. tools/installer/vyper.py fills it."""
+INSTALL: Final = name_install(Path(__file__).with_name("vyper.txt"), FOLDER)
 NOT_INSTALLED: Final = (
     "Vyper doesn't run in a browser: install chainroom to use it"
     if sys.platform == "emscripten"
-    else f"Vyper is not installed: {name_install('vyper~=0.4.3')} (this may need a C compiler)"
+    else f"Vyper is not installed: {INSTALL}"
 )
 KILLED: Final = "the compiler was killed, perhaps because the system ran out of memory; compile again"
 OUT_OF_MEMORY: Final = "the compiler ran out of memory; close other programs, or shorten the source"
@@ -53,7 +57,7 @@ def fail(message: str) -> CompileFailed:
 
 def is_compiler_installed() -> bool:
     """Check for Vyper without importing it, which is slow."""
-    return importlib.util.find_spec("vyper") is not None
+    return (FOLDER / "vyper").is_dir() or importlib.util.find_spec("vyper") is not None
 
 
 def compile_vyper(source: str, name: str = "contract", python: str = sys.executable) -> Artifact:
@@ -86,7 +90,7 @@ def build_vyper(source: str, name: str, python: str = sys.executable) -> NewCont
 def _run(source: str, name: str, python: str) -> str:
     if not IS_POSSIBLE:
         raise fail(NOT_INSTALLED)
-    command = [python, "-I", "-X", "utf8", str(_WORKER), name, str(TIMEOUT_S), str(MEMORY_BYTES)]
+    command = [python, "-I", "-X", "utf8", str(_WORKER), name, str(TIMEOUT_S), str(MEMORY_BYTES), str(FOLDER)]
     with tempfile.TemporaryDirectory() as folder:
         try:
             done = subprocess.run(
@@ -102,6 +106,8 @@ def _run(source: str, name: str, python: str) -> str:
             raise fail(f"the compiler took more than {TIMEOUT_S} seconds") from None
         except OSError as error:
             raise fail(f"the compiler could not be started: {error.strerror}") from None
+    if done.returncode == EXIT_NOT_INSTALLED:
+        raise fail(NOT_INSTALLED)
     if done.returncode:
         raise fail(explain_exit(done.returncode, done.stderr))
     return done.stdout
@@ -110,8 +116,6 @@ def _run(source: str, name: str, python: str) -> str:
 def explain_exit(status: int, errors: str) -> str:
     """Return why a compiler's process has failed."""
     last_line = errors.strip().rpartition("\n")[2]
-    if "No module named 'vyper'" in last_line:
-        return NOT_INSTALLED
     if last_line.startswith("MemoryError"):
         return OUT_OF_MEMORY
     if status < 0 or not last_line:  # a signal; on Windows, a killed process has an ordinary status

@@ -1,4 +1,4 @@
-"""Compile one Vyper source. compiler.py runs this file as a subprocess; never import it.
+"""Compile one Vyper source. compiler.py runs this file as a subprocess.
 
 Reads the source on standard input and writes one JSON object: Vyper's outputs, or ``{"problems": [...]}`` with line
 (1-based), column (0-based) and message. The search path is empty, so a source can import only Vyper's own interfaces.
@@ -11,10 +11,13 @@ import re
 import sys
 import tokenize
 from contextlib import suppress
+from importlib.util import find_spec
 from pathlib import PurePath
-from typing import Any, NamedTuple
+from types import SimpleNamespace
+from typing import Any, NamedTuple, Self
 
 OUTPUTS = ["abi", "bytecode", "bytecode_runtime", "source_map", "source_map_runtime", "layout"]
+EXIT_NOT_INSTALLED = 3
 MAX_MESSAGE = 2000
 EVM_VERSION = "prague"
 PRAGMA = re.compile(r"#\s*(?:pragma \s*(?P<evm>evm-)?|@)version (?P<wanted>.*)")
@@ -32,6 +35,32 @@ class Pragma(NamedTuple):
     wanted: str
     line: int
     column: int
+
+
+class Map(dict[Any, Any]):
+    """Stands in for ``immutables.Map``, which has no wheels. Only Vyper's experimental back end calls it."""
+
+    def mutate(self) -> Map:
+        """Return a copy to change."""
+        return Map(self)
+
+    def finish(self) -> Self:
+        """Return the changed copy."""
+        return self
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        pass
+
+
+def load_vyper(folder: str) -> None:
+    """Import Vyper, from its own folder if it is there. Raises ImportError."""
+    sys.path.insert(0, folder)
+    if find_spec("immutables") is None:
+        sys.modules["immutables"] = SimpleNamespace(Map=Map)  # type: ignore[assignment]
+    import vyper.compiler  # noqa: F401
 
 
 def limit_resources(seconds: int, memory_bytes: int) -> None:
@@ -164,5 +193,9 @@ def run_vyper(source: str, name: str) -> dict[str, Any]:
 
 
 if __name__ == "__main__":
+    try:
+        load_vyper(sys.argv[4])  # before the limit on files, so that Python can keep its bytecode
+    except ImportError:
+        sys.exit(EXIT_NOT_INSTALLED)
     limit_resources(int(sys.argv[2]), int(sys.argv[3]))
     print(json.dumps(compile_source(sys.stdin.read(), sys.argv[1])))

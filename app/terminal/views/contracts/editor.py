@@ -131,7 +131,7 @@ class ContractEditor(Modal[NewContract]):
         elif is_compiler_installed():
             self._show_message("")
         else:
-            self._show_message(f"{NOT_INSTALLED}, or write Solidity.")
+            self._show_message(f"{NOT_INSTALLED}\nWithout it, you can write Solidity.")
 
     @on(TextArea.Changed)
     def _follow_language(self) -> None:

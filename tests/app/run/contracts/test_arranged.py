@@ -1,9 +1,6 @@
 """Every arrangement of a contract's lines is shipped with the code that its source compiles to."""
 
 import os
-import runpy
-import sys
-from pathlib import Path
 
 import pytest
 
@@ -11,8 +8,7 @@ from app.run.contracts.arranged import iter_arrangements, list_names, read_arran
 from app.run.contracts.contracts import ContractLibrary
 from chain.errors import InvalidInput
 from tests.helpers.vyper_mark import needs_vyper
-
-TOOL = Path(__file__).parents[4] / "tools" / "compile_contracts.py"
+from tools.compile_contracts import compile_sources
 
 
 @pytest.mark.parametrize("name", list_names())
@@ -26,8 +22,7 @@ def test_each_artifact_has_its_source_and_is_known_by_its_code(name):
 @pytest.mark.parametrize("name", list_names())
 def test_sources_compile_to_their_artifacts(name):
     arrangements = [*iter_arrangements(name)][:: 1 if os.environ.get("CHAINROOM_FULL") else 50]
-    sources = [arrangement.source for arrangement in arrangements]
-    compiled = runpy.run_path(str(TOOL))["compile_sources"](name, sources, sys.executable)
+    compiled = compile_sources([(name, arrangement.source) for arrangement in arrangements])
     assert [artifact.bytecode for artifact in compiled] == [arrangement.load().bytecode for arrangement in arrangements]
 
 

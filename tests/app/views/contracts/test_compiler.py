@@ -89,10 +89,20 @@ def test_aborts_a_compilation_that_times_out(monkeypatch: pytest.MonkeyPatch) ->
 
 
 @pytest.mark.needs("Unix shells")
-def test_reports_a_missing_compiler(tmp_path: Path) -> None:
+@pytest.mark.parametrize("module", ["", "import missing_package"])
+def test_reports_a_missing_or_incomplete_compiler(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, module: str) -> None:
     """A Python interpreter without site-packages."""
+    monkeypatch.setattr("app.views.contracts.compiler.FOLDER", tmp_path)
+    if module:
+        (tmp_path / "vyper.py").write_text(module)
     with pytest.raises(CompileFailed, match=r"^Vyper is not installed: .*pip install .*vyper"):
         compile_vyper("x: uint256", python=write_script(tmp_path, f'#!/bin/sh\nexec {sys.executable} -S "$@"\n'))
+
+
+@needs_vyper
+def test_the_experimental_back_end_works_without_immutables() -> None:
+    source = "# pragma experimental-codegen\n@external\ndef f(a: uint256) -> uint256:\n    return (a + 1) * (a + 1)\n"
+    assert compile_vyper(source).runtime != compile_vyper(source.partition("\n")[2]).runtime
 
 
 @pytest.mark.parametrize(("hard", "limit"), [(-1, 100), (500, 100), (60, 60)])
