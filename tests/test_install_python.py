@@ -70,7 +70,7 @@ def test_py_and_pyenv_are_asked_for_it(project: SmallProject, name: str, script:
     assert has_switched(project)
 
 
-@pytest.mark.parametrize(("sizes", "hangs_s", "arrives"), [("1 2 3 4", "0", True), ("1 1 1", "600", False)])
+@pytest.mark.parametrize(("sizes", "hangs_s", "arrives"), [("1 2 3 4", "0", True), ("2 1 2", "600", False)])
 def test_uv_downloads_it_however_slowly_but_not_after_a_minute_without_progress(
     project: SmallProject, sizes: str, hangs_s: str, arrives: bool
 ) -> None:

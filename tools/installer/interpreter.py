@@ -13,7 +13,7 @@ from prepare_venv import PROJECT
 from installer import pip_settings
 from installer.damage import measure_file
 from installer.packages import UV, fetch_uv
-from installer.progress import run_step
+from installer.progress import run_step, say
 
 WANTED: Final = (PROJECT / ".python-version").read_text(encoding="utf-8").strip()
 OWN_VERSION: Final = f"{sys.version_info.major}.{sys.version_info.minor}"
@@ -61,7 +61,10 @@ def download() -> str | None:
     if not folder:
         return None
     variables = os.environ | {"UV_SYSTEM_CERTS": "true"}
-    run_step(f"Downloading Python {WANTED}", (*UV, *DOWNLOAD), variables, lambda _: _measure_folder(Path(folder)))
+    title = f"Downloading Python {WANTED}"
+    outcome = run_step(title, (*UV, *DOWNLOAD), variables, lambda _: _measure_folder(Path(folder)))
+    if not outcome.has_succeeded:
+        say("    " + outcome.output.strip().rpartition("\n")[2].strip())  # uv ends with the cause
     return find_installed()
 
 

@@ -65,7 +65,7 @@ def run_step(
 ) -> Outcome:
     """Run a command under a title. Raise ``KeyboardInterrupt`` if Ctrl+C ends it.
 
-    ``measure_progress`` is given the output so far. If its answer stays the same for a minute, the step fails.
+    ``measure_progress`` is given the output so far. If its answer doesn't rise for a minute, the step fails.
     """
     line = _StatusLine(title)
     variables = {**variables, "PYTHONIOENCODING": "utf-8", "PYTHONUNBUFFERED": "1", "NO_COLOR": "1"}
@@ -123,7 +123,7 @@ class _Watch:
             return False
         self._measured_s = now_s
         progress = self._measure(output)
-        if progress != self._progress:
+        if progress > self._progress:  # an attempt that starts again and gets as far is no progress
             self._progress = progress
             self._changed_s = now_s
         return now_s - self._changed_s >= PATIENCE_S
