@@ -39,11 +39,18 @@ def find_own_folder(name: str) -> Path:
 
 
 def name_install(requirements: Path, folder: Path) -> str:
-    """Return the command that fills a folder with exactly a file's packages. Environments made by uv have no pip."""
-    with_pip = (sys.executable, "-m", "pip", "install", "--no-user", "--upgrade")
-    with_uv = ("uv", "pip", "install", "--python", sys.executable, "--reinstall")
-    installer = with_pip if find_spec("pip") else with_uv
-    return _quote((*installer, "--no-deps", "--target", str(folder), "-r", str(requirements)))
+    """Return the command that fills a folder with exactly a file's packages."""
+    return _quote((*_choose_installer(), "--no-deps", "--target", str(folder), "-r", str(requirements)))
+
+
+def _choose_installer() -> tuple[str, ...]:
+    """Environments made by uv have no pip. That of the Python behind them would fetch the same wheels."""
+    pip = ("-m", "pip", "install", "--no-user", "--upgrade")
+    if find_spec("pip"):
+        return sys.executable, *pip
+    if shutil.which("uv"):
+        return "uv", "pip", "install", "--python", sys.executable, "--reinstall"
+    return sys._base_executable, *pip  # type: ignore[attr-defined]
 
 
 def _quote(words: Sequence[str]) -> str:
