@@ -63,7 +63,7 @@ class ContractEditor(Modal[NewContract]):
         width: 1fr; max-width: 30; height: 1; border: none; margin-left: 2; padding: 0 1; background: $panel;
     }
     ContractEditor Button { margin-left: 1; }
-    ContractEditor #editor-problem { height: auto; max-height: 6; color: $error; }
+    ContractEditor #editor-problem { height: auto; max-height: 10; color: $error; }
     ContractEditor #editor-problem.-progress { color: $muted; }
     """
     BINDINGS = [
