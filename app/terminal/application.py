@@ -86,10 +86,11 @@ class ChainroomApp(NavigableProgram):
 
     def __init__(
         self,
-        scenario: Scenario | str | None = None,
+        # In quotes, so that ``inspect.signature`` works for this public class although these types aren't imported.
+        scenario: "Scenario | str | None" = None,  # noqa: UP037
         seed: int | None = None,
-        document: SaveDocument | None = None,
-        saves: Callable[[], Saves] | None = None,
+        document: "SaveDocument | None" = None,  # noqa: UP037
+        saves: "Callable[[], Saves] | None" = None,  # noqa: UP037
         ascii_glyphs: bool = False,
     ) -> None:
         super().__init__(saves, ascii_glyphs)

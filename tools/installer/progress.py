@@ -5,6 +5,7 @@ All of it goes to standard error, so that the output of the command that follows
 """
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -145,6 +146,8 @@ class _StatusLine:
             return
         spinner = SPINNER[int(time.monotonic() / REDRAW_S) % len(SPINNER)]
         message = output.strip().rpartition("\n")[2].strip()
+        if counts := re.fullmatch(r"Progress (\d+) of ([1-9]\d*)", message):  # pip's bytes
+            message = f"{int(counts[1]) / int(counts[2]):.0%}"
         self._draw(f"{spinner} {self._title} ({self._measure_s():.0f} s)  {message}")
 
     def finish(self, result: str) -> None:

@@ -11,7 +11,7 @@ from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
 from textual.widgets import Input, Select, Static, TextArea
 
-from app.base.background import run_beside
+from app.base.background import IS_POSSIBLE, run_beside
 from app.base.models import Choice
 from app.base.storage.errors import StorageError
 from app.base.storage.file_names import has_suffix, remove_suffix
@@ -42,6 +42,11 @@ from chain.ledger.parameters import LedgerParameters
 KEEP_EVERY_S: Final = 3.0
 """Interval between saves of the draft, which is the most that a crash can lose."""
 NO_FILE: Final = SourceOrigin()
+WITHOUT_VYPER: Final = (
+    f"{NOT_INSTALLED}\nRun that command in another terminal, then compile."
+    if IS_POSSIBLE
+    else f"{NOT_INSTALLED}, or write Solidity."
+)
 
 
 class ContractEditor(Modal[NewContract]):
@@ -131,7 +136,7 @@ class ContractEditor(Modal[NewContract]):
         elif is_compiler_installed():
             self._show_message("")
         else:
-            self._show_message(f"{NOT_INSTALLED}\nWithout it, you can write Solidity.")
+            self._show_message(WITHOUT_VYPER)
 
     @on(TextArea.Changed)
     def _follow_language(self) -> None:
