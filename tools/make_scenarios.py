@@ -23,8 +23,8 @@ from chain.simulation.commands import FAULTS, Command
 DOCS: Final = Path(__file__).resolve().parents[1] / "docs"
 INTRODUCTION: Final = """# Scenario files
 
-To set up your own network, describe it in a TOML 1.1 file called a scenario. Every key has a default, so you only need to
-include the ones you want to change. Save this example as `halves.toml`:
+To set up your own network, describe it in a TOML 1.1 file called a scenario. Every key has a default, so you only need
+to include the ones you want to change. Save this example as `halves.toml`:
 
 ```toml
 title = "Two halves"
