@@ -5,19 +5,24 @@ All of it goes to standard error, so that the output of the command that follows
 """
 
 import os
+import re
 import shutil
 import signal
 import subprocess
 import sys
 import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from io import BufferedReader
 from typing import Final
 
+from installer.failures import InstallationFailed, explain_failure
+
 REDRAW_S: Final = 0.1
+PATIENCE_S: Final = 60
+MEASURE_EVERY_S: Final = 2
 TIME_TO_STOP_S: Final = 2
 SPINNER: Final = "|/-\\"
 DONE: Final = "done"
@@ -33,13 +38,36 @@ class Outcome:
     output: str
 
 
+def interrupt_on_signals() -> None:
+    """Treat a request to end, and a closed terminal, like Ctrl+C, so that the installer tidies up."""
+    for name in ("SIGTERM", "SIGHUP"):
+        number = getattr(signal, name, None)
+        if number and signal.getsignal(number) == signal.SIG_DFL:
+            signal.signal(number, signal.default_int_handler)
+
+
 def say(text: str) -> None:
     """Print a line."""
     print(text, file=sys.stderr, flush=True)
 
 
-def run_step(title: str, command: Sequence[str], variables: Mapping[str, str] = os.environ) -> Outcome:
-    """Run a command under a title. Raise ``KeyboardInterrupt`` if Ctrl+C ends it."""
+def require_step(title: str, command: Sequence[str], variables: Mapping[str, str] = os.environ) -> None:
+    """Like ``run_step``, but raise InstallationFailed if the command fails."""
+    outcome = run_step(title, command, variables)
+    if not outcome.has_succeeded:
+        raise InstallationFailed(explain_failure(outcome.output))
+
+
+def run_step(
+    title: str,
+    command: Sequence[str],
+    variables: Mapping[str, str] = os.environ,
+    measure_progress: Callable[[bytearray], int] | None = None,
+) -> Outcome:
+    """Run a command under a title. Raise ``KeyboardInterrupt`` if Ctrl+C ends it.
+
+    ``measure_progress`` is given the output so far. If its answer doesn't rise for a minute, the step fails.
+    """
     line = _StatusLine(title)
     variables = {**variables, "PYTHONIOENCODING": "utf-8", "PYTHONUNBUFFERED": "1", "NO_COLOR": "1"}
     try:
@@ -50,10 +78,15 @@ def run_step(title: str, command: Sequence[str], variables: Mapping[str, str] = 
     output = bytearray()
     reader = threading.Thread(target=_collect, args=(process.stdout, output), daemon=True)
     reader.start()
+    watch = _Watch(measure_progress) if measure_progress else None
     try:
         while reader.is_alive():
             line.update(output.decode(errors="replace"))
             reader.join(REDRAW_S)
+            if watch and watch.has_stalled(output):
+                _stop(process)
+                line.finish("given up after a minute without progress")
+                return Outcome(False, output.decode(errors="replace"))
         if process.wait() in INTERRUPTED:
             raise KeyboardInterrupt
     except KeyboardInterrupt:
@@ -78,6 +111,25 @@ def _stop(process: subprocess.Popen[bytes]) -> None:
     process.wait()
 
 
+class _Watch:
+    def __init__(self, measure: Callable[[bytearray], int]) -> None:
+        self._measure = measure
+        self._progress = 0
+        self._measured_s = self._changed_s = time.monotonic()
+
+    def has_stalled(self, output: bytearray) -> bool:
+        """Return whether the step has made no progress for too long."""
+        now_s = time.monotonic()
+        if now_s - self._measured_s < MEASURE_EVERY_S:
+            return False
+        self._measured_s = now_s
+        progress = self._measure(output)
+        if progress > self._progress:  # an attempt that starts again and gets as far is no progress
+            self._progress = progress
+            self._changed_s = now_s
+        return now_s - self._changed_s >= PATIENCE_S
+
+
 class _StatusLine:
     def __init__(self, title: str) -> None:
         self._title = title
@@ -94,6 +146,8 @@ class _StatusLine:
             return
         spinner = SPINNER[int(time.monotonic() / REDRAW_S) % len(SPINNER)]
         message = output.strip().rpartition("\n")[2].strip()
+        if counts := re.fullmatch(r"Progress (\d+) of ([1-9]\d*)", message):  # pip's bytes
+            message = f"{int(counts[1]) / int(counts[2]):.0%}"
         self._draw(f"{spinner} {self._title} ({self._measure_s():.0f} s)  {message}")
 
     def finish(self, result: str) -> None:
