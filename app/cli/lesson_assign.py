@@ -18,7 +18,7 @@ from app.base.storage.paths import get_site
 from app.cli.base import note, open_saves, print_json, print_table
 from app.cli.lesson_questions import ask_for_resit, read_certain_list
 from app.cli.list_questions import can_ask
-from app.course.exam_lock import CLOCK, describe_opening, find_opening_s, has_opened, is_locked, make_timed_code
+from app.course.exam_lock import CLOCK, describe_opening, find_opening_s, is_locked, make_timed_code
 from app.course.history import read_attempts
 from app.course.homework.assignment import choose_seed, parse_code
 from app.course.homework.class_list import ClassList
@@ -127,8 +127,8 @@ def choose_code(chosen: LessonSet, typed: str, is_resit: bool, closes: str) -> K
             raise click.ClickException("Only the exams of the course have results that open later. Leave out --closes.")
         return KeptCode(list_names(chosen), known.code if known else make_code())
     if known and not typed:
-        wants_resit = has_opened(known.code) and ask_for_resit(known.code)
-        known = None if wants_resit or known.is_for_package else known
+        needs_new_code = known.is_for_package or (not is_locked(known.code) and ask_for_resit(known.code))
+        known = None if needs_new_code else known
     if known is None:
         in_a_week_s = int(CLOCK.read_s() + DEFAULT_WAIT.total_seconds()) // 60 * 60
         return KeptCode(list_names(chosen), *make_timed_code(in_a_week_s if opens_s is None else opens_s))

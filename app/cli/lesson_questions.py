@@ -28,7 +28,9 @@ def read_certain_list(path: Path, encoding: str) -> ClassList:
 
 def ask_for_resit(code: str) -> bool:
     """Return whether an exam whose results are open gets a new code. Otherwise it keeps this one."""
-    cause = f"The saved code {code} opened its results on {describe_opening(code)}, so any desk shows the solutions."
+    opening = describe_opening(code)
+    state = f"opened its results on {opening}" if opening else "has no time for its results"
+    cause = f"The saved code {code} {state}, so any desk shows the solutions."
     if not can_ask():
         raise click.ClickException(
             f"{cause} No links were made. For new links, add --resit. For the same ones again, add --code {code}"

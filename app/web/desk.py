@@ -287,7 +287,9 @@ class Desk:
             "isLocked": is_locked(code),
             "hasKey": any(is_key(key, code) for key in self.choices.keys),
         }
-        if chosen.has_tasks and has_opened(code) and code != self.choices.reused_code:
+        is_saved = any(code == saved for _, saved in self.choices.assignments)
+        is_open = not is_locked(code) if is_saved else has_opened(code)  # the address is like --code
+        if chosen.has_tasks and is_open and code != self.choices.reused_code:
             return sitting | {"hasOpened": True}
         link = partial(write_set_link, self._site, chosen)
         members = class_list.members if class_list else ()

@@ -344,6 +344,7 @@ KINDS: Final = {
     "check --protocol": _PROTOCOL,
     "check --only": Kind("stale", accepts=_is_check),
     "grade --set": _list_of("forks", _LESSON),
+    "send --column": Kind("Amount"),
     "run --since": _span("0s"),
     "replay --since": _span("0s"),
     "propose ACCOUNT": Kind("Savings"),

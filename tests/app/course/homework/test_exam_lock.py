@@ -253,6 +253,16 @@ def test_the_links_of_an_open_exam_are_shown_only_on_request(desk: Desk) -> None
     assert "classLink" in desk.describe()
 
 
+def test_a_saved_code_without_a_time_is_open(desk: Desk) -> None:
+    assert assign("--code", "k7").exit_code == 0
+    refused = assign()
+    assert (refused.exit_code, refused.stdout) == (1, "")
+    assert re.search("has no time.*add --resit.*add --code k7", refused.stderr)
+
+    desk.choices = Choices((EXAM.name,), code="k7", assignments=(((EXAM.name,), "k7"),))
+    assert "classLink" not in desk.describe()
+
+
 def test_only_an_exam_needs_a_time(desk: Desk) -> None:
     desk.choices = Choices(("merkle",))
     assert desk.make_code(None)[1] == ""
