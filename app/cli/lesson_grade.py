@@ -198,14 +198,15 @@ def _note_problems(report: ClassReport, decided: Decisions, budgets: int) -> Non
     for hand_in in decided.matches:
         if drop_shell_signs(hand_in) not in asked:
             note(f"--match has no effect on {hand_in}, since no hand-in of that name is in doubt")
-    for text in (*(problem.text for problem in report.problems), *_iter_advice(report, budgets)):
+    for text in (*(problem.text for problem in report.problems), *_iter_advice(report, decided, budgets)):
         note(text)
 
 
-def _iter_advice(report: ClassReport, budgets: int) -> Iterator[str]:
+def _iter_advice(report: ClassReport, decided: Decisions, budgets: int) -> Iterator[str]:
     """Yield the options that do what the desk has buttons for."""
-    undecided_first = sorted(report.problems, key=lambda problem: bool(problem.student))
-    if problem := next((problem for problem in undecided_first if problem.hand_in), None):
+    matched = set(map(drop_shell_signs, decided.matches))
+    undecided = [problem for problem in report.problems if problem.hand_in and matched.isdisjoint(problem.aliases)]
+    if problem := min(undecided, key=lambda problem: bool(problem.student), default=None):
         option = f'--match "{drop_shell_signs(problem.hand_in)}=STUDENT"'
         yield f"To say whose work it is, add {option}, with a name or ID from the list"
     if problem := next((problem for problem in report.problems if problem.code), None):

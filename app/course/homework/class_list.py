@@ -50,6 +50,7 @@ LAYOUTS: Final = (
     ("usual", "whole"),
     ("whole", "last"),
     ("preferred", "last"),
+    ("preferred", "whole"),
     *((kind,) for kind in ("whole", "first", "usual", "last", "preferred")),
 )
 """The columns of a name, best first. “Name” is the last name beside “Vorname”, and the first beside “Surname”."""
@@ -180,10 +181,14 @@ def _find_names(
         is_known = _is_known_heading(heading, rows[-1])
         reading.add(heading.leave_out("the heading" if is_known else "may be the heading"), is_doubt=not is_known)
         if repeated := _find_repeated(heading.cells):
-            reading.add(f"Line {heading.line} repeats the heading “{repeated}”. Only the first is read", is_doubt=True)
+            reading.add(
+                f"Line {heading.line} repeats the heading for names, as “{repeated}”. Only the first is read",
+                is_doubt=True,
+            )
         rows = [row for row in rows if row.line > heading.line]
     titles = heading.cells if heading else []
-    columns = _drop_repeated_part(_find_headed(titles) or _guess_columns([row.cells for row in rows]), rows)
+    columns = _drop_preferred(_find_headed(titles), titles, rows) or _guess_columns([row.cells for row in rows])
+    columns = _drop_repeated_part(columns, rows)
     if not columns:
         return []
     if heading and not _find_headed(titles) and _is_repetitive([_pick(row.cells, columns, 0) for row in rows]):
@@ -333,6 +338,14 @@ def _is_repetitive(names: list[list[str]]) -> bool:
     return 3 * len({tuple(name) for name in names}) <= 2 * len(names)
 
 
+def _drop_preferred(columns: list[int], titles: list[str], rows: list[ListRow]) -> list[int]:
+    """Leave out a preferred name beside “Name”, unless most students have only a surname there."""
+    if [_read_heading(titles[column]) for column in columns] != ["preferred", "whole"]:
+        return columns
+    has_full_names = 2 * sum(" " in row.get(columns[1]) for row in rows) >= len(rows)
+    return columns[1:] if has_full_names else columns
+
+
 def _drop_repeated_part(columns: list[int], rows: list[ListRow]) -> list[int]:
     """Return only the column with full names if it contains the others."""
     for whole in reversed(columns):
@@ -369,7 +382,7 @@ def _find_repeated(row: list[str]) -> str:
 
 def _read_heading(cell: str) -> str:
     """Return which names a column has: a kind in ``LAYOUTS``, ``second`` for a second surname, or ``other``."""
-    text = re.sub("([a-z])([A-Z])", r"\1 \2", cell).casefold()
+    text = re.sub("([a-z])([A-Z])", r"\1 \2", cell).casefold().removesuffix("/a")  # as in “Alumno/a”
     for kind, ordinal in ORDINALS.items():
         if re.fullmatch(rf"({ordinal})[ _.-]*({SURNAME})|({SURNAME})[ _(-]*({ordinal})\)?", text):
             return kind

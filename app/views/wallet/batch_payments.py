@@ -211,7 +211,7 @@ class _Reader:
                 self._notes.append(f"Skipped line {row.line}, {'a comment' if is_marked(row) else 'above the heading'}")
             self._notes.append(f"Skipped the heading on line {heading.line}. {self._layout.describe(rows)}")
         elif answers:
-            raise _UnclearList(0, f"a column can only be chosen under a heading. Add one, such as: {_HEADING}")
+            raise _UnclearList(0, "no heading was recognised. Head the columns to use “Recipient” and “Amount”")
         self._notes += [f"Skipped line {row.line}, a comment" for row in rows if self._is_comment(row)]
         self._rows = [row for row in rows if not self._is_comment(row)]
         if len(self._rows) > MAX_TRANSFERS:
@@ -350,7 +350,8 @@ class _Reader:
         currency = next((cell for cell in cells if cell.casefold() not in _COIN_NAMES), "")
         return currency and (
             f"it names “{clean(currency, 64)}”, but a list can only pay coins. To pay coins, change that cell to "
-            f"{COIN_SYMBOL}; otherwise, delete the row. Tokens can be sent one at a time on the Wallet screen."
+            f"{COIN_SYMBOL}, or delete its column; otherwise, delete the row. Tokens can be sent one at a time on the "
+            "Wallet screen."
         )
 
     def _doubt_contract(self, row: WrittenRow) -> str:

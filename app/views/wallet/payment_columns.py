@@ -16,7 +16,8 @@ Resolve = Callable[[str], Address | None]
 """Name or address → address, if it is known."""
 NUMBER: Final = re.compile(r"(?!\d+\.\d\d?\.\d)\W{0,2}([A-Z]{2,3} )?\d[\d\s.,'’]*(\W{1,2}|[^\W\d]{1,5}|[Ee][+-]?\d+)?")
 """What may be meant as an amount, even with a sign or a unit that can't be paid. A full date is not."""
-_DAY: Final = re.compile(rf"\d\d?(\.\d\d?\.|\.? ?({words.MONTH}))", re.IGNORECASE)
+_DAY_OR_CLASS: Final = re.compile(rf"\d\d?(\.\d\d?\.|\.? ?({words.MONTH})|[a-g])", re.IGNORECASE)
+"""Such as ``1 May`` or ``7b``."""
 _JUST_AMOUNT: Final = re.compile(rf"({words.AMOUNT})(\W*(in )?(cr|coins)\W*)?")
 _WRITTEN_ADDRESS: Final = re.compile(r"\b(cr1|0x)\w{20}", re.IGNORECASE)
 _NAME: Final = re.compile(r"[^\W\d][^\d@]+")
@@ -39,7 +40,7 @@ class Heading:
         self._columns = columns
         self._resolve = resolve
         self._numeric = self._select(
-            range(len(columns)), lambda cell: NUMBER.fullmatch(cell) and not _DAY.fullmatch(cell)
+            range(len(columns)), lambda cell: NUMBER.fullmatch(cell) and not _DAY_OR_CLASS.fullmatch(cell)
         )
         self._named = find_recipients(titles)
         self._memos = find_named(titles, MEMO) + find_named(titles, REMARK)

@@ -41,6 +41,8 @@ LISTS = {
     "a preferred name": "Last name,Preferred name,First name\nRuiz,,Ana\nRuiz,Paddy,Pat\nMüller,,Zoë",
     "a preferred first name": "Preferred first name,First name,Surname\n,Ana,Ruiz\nPaddy,Pat,Ruiz\n,Zoë,Müller",
     "a preferred name beside the whole": "Student,Preferred name\nAna Ruiz,Ana\nPat Ruiz,Paddy\nZoë Müller,",
+    "a preferred name beside a surname as Name": "Name,Preferred name\nRuiz,Ana\nRuiz,Pat\nMüller,Zoë",
+    "a Spanish heading for both sexes": "Alumno/a;Grupo\nAna Ruiz;1A\nPat Ruiz;1A\nZoë Müller;1A",
     "only a preferred name": "Last name,Preferred name\nRuiz,Ana\nRuiz,Pat\nMüller,Zoë",
     "a German usual name": "Name;Rufname;Vorname\nRuiz;;Ana\nRuiz;Paddy;Pat\nMüller;;Zoë",
     "only a German usual name": "Name;Rufname\nRuiz;Ana\nRuiz;Pat\nMüller;Zoë",
@@ -252,8 +254,11 @@ DOUBTFUL = [
     ("van Dijk\tJan\tnew\nOkafor\tBen\t1002\nDemir\tCem\t1003", "van Dijk"),
     ("Ine\tnone\nBen\tb@example.org\nCem\tc@example.org", "Ine"),
     (LISTS["a heading in an unknown language"], "Jina"),
-    ("Name,ID,,Name,ID\nAna Ruiz,1001,,Dana Levi,1004", "repeats the heading “Name”"),
-    ("First name,Surname,First name 2,Surname 2\nAna,Ruiz,Dana,Levi", "repeats the heading “First name 2”"),
+    ("Name,ID,,Name,ID\nAna Ruiz,1001,,Dana Levi,1004", "repeats the heading for names, as “Name”"),
+    (
+        "First name,Surname,First name 2,Surname 2\nAna,Ruiz,Dana,Levi",
+        "repeats the heading for names, as “First name 2”",
+    ),
 ]
 CLEAR = [
     *(text for name, text in LISTS.items() if not re.search("title|one line|unknown language", name)),

@@ -205,6 +205,7 @@ LISTS: dict[str, Paid | Refused] = {
     "Pos;Name;Total\n1;Omar;5\n2;Ines;7": Paid(["Omar 5", "Ines 7"]),
     "No.;Name;Total\n7;Omar;5\n4;Ines;7": Paid(["Omar 5", "Ines 7"]),
     "Name;When;Date;Total;Reference\nOmar;1 May;20260302;5;4711": Paid(["Omar 5: 4711"]),
+    "Name,Class,Amount due\nOmar,7b,12": Paid(["Omar 12"]),
     "Name;Invoice amount\nOmar;5": Paid(["Omar 5"]),
     "Name;Total due (incl. VAT)\nOmar;5": Paid(["Omar 5"]),
     "Name,Unit price,Total\nBakery,1,2": Refused(1, "could both be the amounts"),

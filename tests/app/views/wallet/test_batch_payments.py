@@ -124,7 +124,7 @@ def test_the_amounts_and_the_recipients_are_asked_in_turn() -> None:
         ("Name;Amount;Total\nOmar;;2", ["Amount"], "The amount must be"),
         ("Name;Hours;Pay (USD)\nOmar;1;2", ["3"], "names “USD”"),
         ("Name\tStunden\tLohn\nOmar\t1\t1.250", ["Lohn"], "1.250 is ambiguous"),
-        ("Omar;1;2", ["3"], "only be chosen under a heading"),
+        ("Omar;1;2", ["3"], "no heading was recognised"),
     ],
 )
 def test_an_answer_that_does_not_fit_is_refused(text: str, answers: list[str], cause: str) -> None:
