@@ -84,7 +84,7 @@ class Statement:
             return "Close each bracket that you open"
         if re.search("text (word )+text", " ".join(token.kind for token in self.tokens)):
             return 'Inside quoted text, write each quote as \\"'
-        has_colon = any(token.kind == "word" and token.text.endswith(":") for token in self.tokens)
+        has_colon = any(token.kind == "word" and token.text[-1] == ":" for token in self.tokens)
         if marks["{"] and has_colon:
             return _TABLE_ADVICE
         lacks_comma = any(first.ends_value and second.begins_value for first, second in pairwise(self.tokens))

@@ -102,7 +102,8 @@ def test_only_the_teachers_link_has_the_key() -> None:
 def test_an_older_code_stays_and_has_no_time(code: str) -> None:
     get_home().mkdir(parents=True, exist_ok=True)
     (get_home() / "assignments.json").write_text(json.dumps([{"lessons": EXAM.task_names, "code": code}]), "utf-8")
-    assert get_code(assign()) == code
+    assert f"add --code {code}" in assign().stderr
+    assert get_code(assign("--code", code)) == code
     assert find_opening_s(code) is None
 
 
