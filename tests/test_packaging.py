@@ -44,7 +44,8 @@ def copy_scripts(project: Path) -> None:
     for name in ("setup.py", *INSTALLER):
         (project / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, project / name)
-    (project / "pyproject.toml").touch()
+    for name in ("pyproject.toml", "requirements.lock"):
+        (project / name).touch()
 
 
 def test_every_imported_package_is_declared() -> None:

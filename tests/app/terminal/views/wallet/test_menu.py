@@ -360,7 +360,7 @@ async def test_a_list_with_two_readings_is_refused_until_it_is_corrected(home: P
         await player.see("“Amount” and “Total” could both be the amounts")
         await player.press("escape")
         await player.see("No column was chosen")
-        await write(player, "Name,Amount (USD),Memo\nBakery,12,10 pizzas\nTotal,12,")
+        await write(player, "Name,Amount,Memo\nBakery,12,10 pizzas\nTotal,12,")
         await player.see("line 3: This looks like a row of totals")
         await write(player, "Name,Amount (USD),Memo\nBakery,12,10 pizzas")
         await player.see("line 1: the heading names “USD”")
