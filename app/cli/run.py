@@ -124,8 +124,8 @@ def check_is_free(name: str) -> None:
         raise ExistingSave(saves.get_entry(name).path)
 
 
-def _describe_energy(report: dict[str, Any]) -> str:
-    if find_file_name(report["consensus"]) and not report["energy_kwh"]:
+def _describe_energy(report: dict[str, Any], world: World) -> str:
+    if not (report["energy_kwh"] or world.consensus.traits.counts_energy):
         return "not counted by this protocol"
     return f"{report['energy_kwh']:.3f} kWh"
 
@@ -174,7 +174,7 @@ def print_report(report: dict[str, Any], world: World) -> None:
                 f"half {_show(propagation['t50_ms'], 'ms')}, nine tenths {_show(propagation['t90_ms'], 'ms')}",
             ),
             ("supply", f"{format_amount(report['supply'], world.setup.ledger)} {COIN_SYMBOL}"),
-            ("energy", _describe_energy(report)),
+            ("energy", _describe_energy(report, world)),
             *(("fault", _describe_fault(world, *pair)) for pair in zip(world.faults, report["faults"], strict=True)),
             ("digest", report["digest"]),
         ]

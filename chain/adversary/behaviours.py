@@ -4,13 +4,14 @@ To add one, write a module and register it here.
 """
 
 from collections.abc import Callable
+from types import UnionType
 from typing import Any, Final
 
 from chain.adversary.boycotting import Boycotting
 from chain.adversary.byzantine import Byzantine, Censoring, Forging, Silent, Withholding
 from chain.adversary.equivocating import Equivocating
 from chain.adversary.sanctioning import BoycottingAccounts, CensoringAccounts
-from chain.adversary.selfish_mining import SecretMiner, Selfish
+from chain.adversary.selfish_mining import Selfish
 from chain.consensus.base import Agent, Rules
 from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.gasper import GasperRules
@@ -19,7 +20,7 @@ from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.consensus.raft_rules import RaftRules
 from chain.consensus.tendermint_rules import TendermintRules
 
-NO_OLD_KEYS: Final = "old keys are of use where producers are elected and take turns"
+_NO_OLD_KEYS: Final = "old keys are of use where producers are elected and take turns"
 _NO_SECRET_BRANCH: Final = "a secret branch takes proof of work: elsewhere blocks have their turn, or uncles are paid"
 _NO_TRAITORS: Final = (
     "Raft's members trust each other: it is made for crashes, and a traitor among them has it all its way"
@@ -38,22 +39,32 @@ WITH_LIST: Final[dict[str, Callable[[Agent, frozenset[bytes]], Byzantine]]] = {
     Censoring.name: CensoringAccounts,
 }
 """The behaviours that can be limited to a list of accounts."""
+_ONLY_UNDER: Final[dict[str, tuple[type | UnionType, str]]] = {
+    "old-keys": (DelegatedRules | TendermintRules, _NO_OLD_KEYS),
+    "second-history": (DelegatedRules, _NO_OLD_KEYS),
+    "long-range": (TendermintRules, "the long-range attack on a newcomer is simulated for Tendermint"),
+    "collude": (
+        TendermintRules | RaftRules | GasperRules | DelegatedRules,
+        "collusion is simulated for Tendermint, Raft, proof of stake and delegated proof of stake",
+    ),
+    "double-spend": (ProofOfWorkRules, _NO_SECRET_BRANCH),
+    Selfish.name: (ProofOfWorkRules, _NO_SECRET_BRANCH),
+    Boycotting.name: (
+        ProofOfWorkRules | DelegatedRules,
+        "ignoring the blocks of others is simulated for proof of work and delegated proof of stake",
+    ),
+}
+"""The attacks that are written for certain rules, each with its refusal under all others."""
 
 
 def get_refusal(rules: Rules[Any], behaviour: str) -> str:
     """Return why a behaviour or attack is impossible under a protocol, or an empty string if it is possible."""
-    kind = BEHAVIOURS.get(behaviour, SecretMiner if behaviour == "double-spend" else Byzantine)
-    if issubclass(kind, Equivocating) and isinstance(rules, HashingRules):
+    if behaviour == Equivocating.name and isinstance(rules, HashingRules):
         return "a miner signs nothing: two blocks at once are twice the work"
-    if behaviour == "old-keys" and not isinstance(rules, DelegatedRules | TendermintRules):
-        return NO_OLD_KEYS
-    if behaviour == "collude" and not isinstance(rules, TendermintRules | RaftRules | GasperRules | DelegatedRules):
-        return "collusion is simulated for Tendermint, Raft, proof of stake and delegated proof of stake"
-    if issubclass(kind, SecretMiner) and not isinstance(rules, ProofOfWorkRules):
-        return _NO_SECRET_BRANCH
-    if kind is Boycotting and not isinstance(rules, ProofOfWorkRules | DelegatedRules):
-        return "ignoring the blocks of others is simulated for proof of work and delegated proof of stake"
-    if isinstance(rules, RaftRules) and behaviour not in ("honest", "collude") and not issubclass(kind, Silent):
+    kinds, refusal = _ONLY_UNDER.get(behaviour, (Rules, ""))
+    if not isinstance(rules, kinds):
+        return refusal
+    if isinstance(rules, RaftRules) and behaviour not in ("honest", "collude", Silent.name):
         return _NO_TRAITORS
     return ""
 

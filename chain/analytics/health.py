@@ -12,13 +12,12 @@ from chain.analytics.thresholds import find_quorum
 from chain.analytics.view import BlockWindow, Missing
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.gasper import GasperRules
-from chain.consensus.proof_of_authority import CliqueRules
+from chain.consensus.traits import MIN_DELAY_US
 from chain.consensus.validators import Holdings
 from chain.simulation.facts import is_never_final
 from chain.simulation.fault_base import read_span
 from chain.simulation.fault_kinds import ClockSkew
-from chain.simulation.halts import MIN_DELAY_US, compute_sync_delay_us, is_on_demand, sum_synced_power
+from chain.simulation.halts import compute_sync_delay_us, is_on_demand, sum_synced_power
 from chain.simulation.pauses import count_intervals_to_finality
 from chain.simulation.safety import list_conflicting_finals
 from chain.simulation.world import World
@@ -132,7 +131,7 @@ def measure_lost_blocks(view: BlockWindow) -> float:
 
 def _is_reserve(world: World, record: BlockRecord, path: list[BlockRecord]) -> bool:
     """Return whether a signer offered a block out of turn, in case the one in turn did not come."""
-    if not isinstance(world.consensus.rules, CliqueRules) or record.height >= len(path):
+    if not world.consensus.traits.offers_reserves or record.height >= len(path):
         return False
     rival = path[record.height]
     return record.parent is rival.parent and record.weight < rival.weight
@@ -140,13 +139,11 @@ def _is_reserve(world: World, record: BlockRecord, path: list[BlockRecord]) -> b
 
 def count_slashings(view: BlockWindow) -> int:
     """Return the number of validators that the window's blocks have slashed."""
-    if not isinstance(view.world.consensus.rules, GasperRules):
+    traits = view.world.consensus.traits
+    if not traits.slashes:
         raise Missing("this protocol has no slashing")
-    before, after = (
-        sum(validator.is_slashed for validator in record.state.registry.validators)
-        for record in (view.reader.path[view.first - 1], view.get_head())
-    )
-    return max(0, int(after - before))
+    blocks = view.reader.path[view.first : view.get_head().height + 1]
+    return len({index for record in blocks for index in traits.list_convicted(record)})
 
 
 def list_reorg_depths(view: BlockWindow) -> list[int]:

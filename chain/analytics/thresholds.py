@@ -13,11 +13,6 @@ from typing import Any, Literal
 
 from chain.analytics.view import BlockWindow, Missing
 from chain.consensus.base import Finality, Rules
-from chain.consensus.delegated_proof_of_stake import DelegatedRules
-from chain.consensus.gasper import GasperRules
-from chain.consensus.protocol_file import find_file_name
-from chain.consensus.snowman import SnowmanRules
-from chain.consensus.tendermint_rules import TendermintRules
 from chain.consensus.validators import Holdings
 from chain.lab.attack_cost import compute_least_amount, compute_nakamoto_coefficient
 from chain.units import COIN
@@ -48,11 +43,12 @@ def find_quorum(view: BlockWindow) -> int | None:
     if not total or not find_what_stops(rules, power):
         return None
     step = gcd(*power.amounts)
-    if isinstance(rules, SnowmanRules):  # polls are random, so the bare quorum would hardly ever decide
-        steps = bisect_left(range(total // step), True, key=lambda count: rules.may_decide(count * step / total))
-        return step * max(steps, -(-rules.get_quorum(total).amount // step))
     least = rules.get_quorum(total).amount if _declares_quorum(rules) else _infer_quorum(power)
-    return step * max(1, -(-least // step))
+    steps = max(1, -(-least // step))
+    may_decide = view.world.consensus.traits.may_decide
+    if not may_decide(min(1, steps * step / total)):  # where polls are random, the bare quorum hardly ever decides
+        steps = bisect_left(range(total // step), True, key=lambda count: may_decide(count * step / total))
+    return step * steps
 
 
 def _infer_quorum(power: Holdings) -> int:
@@ -99,8 +95,9 @@ def count_undoers(view: BlockWindow) -> int:
     running = view.running_power
     consensus = view.world.consensus
     rules = consensus.rules
-    is_voting_file = find_file_name(consensus.name) is not None and _is_final_for_good(rules) and rules.tolerates_liars
-    has_overlap = is_voting_file or isinstance(rules, TendermintRules | GasperRules | DelegatedRules)
+    has_overlap = consensus.traits.has_overlapping_quorums
+    if has_overlap is None:
+        has_overlap = _is_final_for_good(rules) and rules.tolerates_liars
     if has_overlap and (quorum := find_quorum(view)):
         amounts = view.get_power().amounts  # stopping a validator makes nothing safer, since it may return
         return min(_count_double_voters(amounts, quorum), len(running.amounts))

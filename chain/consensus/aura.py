@@ -24,6 +24,8 @@ import msgspec
 from chain.consensus.base import Agent, Effects, Finality, LocalView, Publish, Rules, SetTimer, Setup
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.quorums import Quorum, compute_majority, compute_quorum
+from chain.consensus.traits import Attendance, Counted, Production, Traits
+from chain.consensus.turn_votes import Turns
 from chain.consensus.uptime import RunningAgent
 from chain.consensus.validators import Agents, Holdings, Keyring, is_signed, sign_block
 from chain.encoding import decode, encode
@@ -72,10 +74,15 @@ def count_unfinal(signers: Iterable[Address], total: int, is_two_thirds: bool = 
     return None
 
 
-class AuraRules(Rules[AuraState]):
+class AuraRules(Rules[AuraState], Traits):
     """Checks steps and primaries. One object serves every node."""
 
     finality = Finality.DEPTH
+    production = Production.IN_TURNS
+    counted = Counted.SIGNERS
+    may_idle = False
+    counts_energy = True
+    loses_absent_turns = True
 
     def __init__(self, keyring: Keyring, interval_us: int, is_two_thirds: bool) -> None:
         self.keyring = keyring
@@ -127,6 +134,11 @@ class AuraRules(Rules[AuraState]):
         record = view.heaviest()
         count = count_unfinal(_iter_signers(record), len(self.keyring.validators), self.is_two_thirds)
         return record.get_ancestor(0 if count is None else record.height - count)
+
+    def read_votes(self, head: BlockRecord, since_us: int) -> Attendance:
+        signers = self.keyring.validators
+        turns = Turns(self.interval_us, len(signers), 1, lambda _, step: signers[self.get_primary(step)].node)
+        return turns.read_votes(head, since_us)
 
 
 def _iter_signers(record: BlockRecord) -> Iterator[Address]:

@@ -21,6 +21,7 @@ import msgspec
 
 from chain.consensus.block_tree import BlockRecord, BlockTree, Nodes, Times
 from chain.consensus.quorums import Quorum
+from chain.consensus.traits import UNKNOWN_TRAITS, Traits
 from chain.consensus.validators import Agents, Holdings
 from chain.errors import CommandRefused, InvalidMessage, InvalidScenario
 from chain.ledger.block import Block
@@ -450,6 +451,11 @@ class Setup[S]:
     ensemble: Ensemble | None = None
     rules_version: int = RULES_VERSION
     """That of the run; the world sets it."""
+
+    @property
+    def traits(self) -> Traits:
+        """What the protocol says about itself."""
+        return self.rules if isinstance(self.rules, Traits) else UNKNOWN_TRAITS
 
     def find[T](self, kind: type[T], node: int) -> T | None:
         """Return a node's agent if it is of a kind, such as one that mines. Byzantine agents wrap such an agent."""

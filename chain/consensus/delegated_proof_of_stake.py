@@ -46,6 +46,8 @@ from chain.consensus.producer_elections import (
 )
 from chain.consensus.quorums import Quorum, compute_quorum
 from chain.consensus.stake_book import build_book
+from chain.consensus.traits import Attendance, Counted, Production, Rhythm, Traits
+from chain.consensus.turn_votes import Turns
 from chain.consensus.uptime import RunningAgent
 from chain.consensus.validators import Agents, Holdings, Keyring, ProtocolContext, build_keyring, is_signed, sign_block
 from chain.encoding import decode, encode
@@ -191,10 +193,15 @@ class DelegatedState(msgspec.Struct, frozen=True, array_like=True, gc=False):
     electorate: Electorate
 
 
-class DelegatedRules(Rules[DelegatedState]):
+class DelegatedRules(Rules[DelegatedState], Traits):
     """Checks slots, turns and confirmations. One object serves every node."""
 
     takes_stake = True
+    production = Production.IN_TURNS
+    may_idle = False
+    counts_energy = True
+    loses_absent_turns = True
+    has_overlapping_quorums = True
 
     def __init__(
         self, parameters: DelegatedParameters, keyring: Keyring, producers: list[int], electorate: Electorate
@@ -205,6 +212,8 @@ class DelegatedRules(Rules[DelegatedState]):
         """The producers elected at genesis, in order."""
         self.is_eos = parameters.irreversible == "eos"
         self.finality = Finality.INSTANT if self.is_eos else Finality.DEPTH
+        self.counted = Counted.VOTES if self.is_eos else Counted.SIGNERS
+        self.timeout_us = parameters.repetitions * parameters.interval
         self.electorate = electorate
         self.candidates = {validator.account: validator.index for validator in keyring.validators}
 
@@ -326,6 +335,18 @@ class DelegatedRules(Rules[DelegatedState]):
         if state.order == parent.order:
             return []
         return [self.keyring.validators[index].node for index in sorted({*parent.order, *state.order})]
+
+    def get_rhythm(self, holders: int) -> Rhythm:
+        """Return two rounds until finality. Under EOS's rule, the first final block takes between two and three."""
+        turn = self.parameters.repetitions
+        return Rhythm(step=turn, finality=2 * holders * turn, round=holders * turn, is_first_late=self.is_eos)
+
+    def read_votes(self, head: BlockRecord, since_us: int) -> Attendance:
+        def get_owner(state: DelegatedState, slot: int) -> int:
+            return self.keyring.validators[self.get_turn(state, slot)].node
+
+        turns = Turns(self.interval_us, len(head.state.order), self.parameters.repetitions, get_owner)
+        return turns.read_votes(head, since_us)
 
 
 class Producer(RunningAgent):

@@ -25,7 +25,8 @@ from chain.consensus.casper_ffg import VOTE_DOMAIN, Attestation, Checkpoint, Che
 from chain.consensus.fork_choice import Votes, choose_lmd_ghost_head
 from chain.consensus.quorums import Quorum
 from chain.consensus.slashing import Evidence, apply_slashing, is_slashable_validator
-from chain.consensus.validator_rewards import StakeConstants
+from chain.consensus.traits import MIN_DELAY_US, Attendance, Counted, Production, Rhythm, Traits
+from chain.consensus.validator_rewards import TARGET_FLAG, StakeConstants
 from chain.consensus.validators import Agents, Holdings, Keyring
 from chain.crypto.hashing import digest
 from chain.encoding import decode, encode
@@ -39,6 +40,8 @@ REVEAL_DOMAIN: Final = "gasper/randao"
 KEPT_EPOCHS: Final = 20
 """Number of epochs for which votes are kept."""
 MAX_REMEMBERED: Final = 256
+FINALITY_EPOCHS: Final = 4
+"""The first checkpoint is final after four epochs, and later ones within three."""
 
 
 class Seal(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields=True):
@@ -69,11 +72,17 @@ def get_vote_topic(epoch: int) -> Topic:
     return ("vote", epoch)
 
 
-class GasperRules(Rules[BeaconState]):
+class GasperRules(Rules[BeaconState], Traits):
     """Checks and applies blocks and votes, and chooses heads. One object serves every node."""
 
     finality = Finality.ECONOMIC
     takes_stake = True
+    production = Production.IN_TURNS
+    counted = Counted.VOTES
+    may_idle = False
+    counts_energy = True
+    loses_absent_turns = True
+    slashes = True
 
     def __init__(
         self, constants: StakeConstants, keyring: Keyring, mix: bytes, interval_us: int, due_us: int, boost: int
@@ -227,9 +236,7 @@ class GasperRules(Rules[BeaconState]):
         state = self.get_state(parent, self.get_epoch(seal.slot))
         state = operations.apply_withdrawals(state)
         state = beacon.apply_header(state, seal.slot, block.hash, seal.proposer, seal.reveal)
-        offenders = [attestation.validator for attestation, _ in seal.slashed_votes]
-        offenders += [read_proposal(proposal)[0].proposer for proposal, _ in seal.slashed_proposals]
-        for index in offenders:
+        for index in _list_offenders(seal):
             state = apply_slashing(state, index, seal.proposer, self.constants)
         state = beacon.apply_attestations(state, seal.slot, seal.proposer, seal.attestations, self.constants)
         for request in seal.exits:
@@ -363,6 +370,37 @@ class GasperRules(Rules[BeaconState]):
         reached = view.get_known(view.heaviest().state.justification.finalized.block)
         final = reached if reached is not None and reached.height > declared.height else declared
         return _include_side_branches(view, final) if self.constants.rules_version >= 6 else final
+
+    # Traits --------------------------------------------------------------------------------------------------------
+
+    def get_rhythm(self, holders: int) -> Rhythm:
+        slots = self.constants.slots_per_epoch
+        return Rhythm(step=slots, finality=FINALITY_EPOCHS * slots, epoch=slots)
+
+    def read_votes(self, head: BlockRecord, since_us: int) -> Attendance:
+        """Return the votes of the last two epochs. As for finality, only those for this chain's checkpoint count."""
+        state: BeaconState = head.state
+        epochs = [(state.previous_duties, state.previous_flags)] if state.epoch else []
+        due_us = self.get_start_us(state.slot) - MIN_DELAY_US  # later votes may be on their way
+        votes: Attendance = {}
+        for duties, flags in [*epochs, (state.duties, state.flags)]:
+            for index in duties.active:
+                slot_us = self.get_start_us(duties.slots[index])
+                has_arrived = bool(flags[index] & TARGET_FLAG)
+                if since_us <= slot_us and (has_arrived or slot_us <= due_us):
+                    votes[self.keyring.validators[index].node] = has_arrived
+        return votes
+
+    def list_convicted(self, record: BlockRecord) -> list[int]:
+        return _list_offenders(decode(Seal, record.block.header.consensus))
+
+    def get_safe(self, state: BeaconState) -> Hash:
+        return state.justification.justified.block
+
+
+def _list_offenders(seal: Seal) -> list[int]:
+    voters = [attestation.validator for attestation, _ in seal.slashed_votes]
+    return voters + [read_proposal(proposal)[0].proposer for proposal, _ in seal.slashed_proposals]
 
 
 def _include_side_branches(view: LocalView, final: BlockRecord) -> BlockRecord:

@@ -37,6 +37,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.consensus.fork_choice import choose_ghost_head
 from chain.consensus.mining import MAX_GRIND_HASHES, HashingAgent, HashingRules, decode_seal, grind_nonce, is_free
 from chain.consensus.validators import ProtocolContext
+from chain.encoding import encode
 from chain.errors import InvalidBlock
 from chain.ledger.block import Block
 from chain.ledger.context import Reward, StakeChange
@@ -128,8 +129,11 @@ def get_least_difficulty(state: GhostState) -> int:
 class GhostRules(HashingRules[GhostState]):
     """Checks difficulty, work and uncles. One object serves every node."""
 
+    parameters: GhostParameters
+    pays_uncles = True
+
     def __init__(self, parameters: GhostParameters, hash_rate_per_s: int, rules_version: int = RULES_VERSION) -> None:
-        self.parameters = parameters
+        super().__init__(parameters)
         self.rules_version = rules_version
         self.marks_free_blocks = parameters.mining == "automatic" and rules_version >= 5
         self.initial_difficulty = max(MIN_DIFFICULTY, hash_rate_per_s * parameters.interval // SECOND)
@@ -222,9 +226,20 @@ class GhostRules(HashingRules[GhostState]):
         """Return the scaled target for a header's hash."""
         return self.limit_target((1 << 256) * self.grind_scale // difficulty - 1)
 
-    def seal(self, block: Block, difficulty: int) -> Block:
-        """Return the block with a nonce that meets its target."""
+    def compute_next_work(self, state: GhostState) -> int:
+        return state.difficulty
+
+    def build_seal(self, parent: GhostState, time_us: int) -> bytes:
+        difficulty = self.compute_difficulty(parent, max(time_us, parent.time_us + 1))
+        return encode(GhostSeal(_encode_number(difficulty)))
+
+    def seal(self, block: Block) -> Block:
+        difficulty = int.from_bytes(decode_seal(GhostSeal, block.header.consensus).difficulty)
         return grind_nonce(block, self.get_ground_target(difficulty))
+
+    def list_uncles(self, record: BlockRecord) -> tuple[Hash, ...]:
+        state: GhostState = record.state
+        return state.uncles[0]
 
 
 def _encode_number(number: int) -> bytes:
@@ -298,7 +313,7 @@ class GhostMiner(HashingAgent):
         if self.is_block_free(view):
             difficulty = head.state.difficulty
         seal = self.encode_seal(view, GhostSeal(_encode_number(difficulty), choose_uncles(view, head)))
-        return [Publish(self.rules.seal(view.build_block(head.hash, seal), difficulty))]
+        return [Publish(self.rules.seal(view.build_block(head.hash, seal)))]
 
     def work(self, view: LocalView) -> Effects:
         return self._arm(view, self.rules.head(view))

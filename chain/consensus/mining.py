@@ -13,6 +13,7 @@ from typing import Any, Final
 from chain.consensus.base import Agent, Effects, Finality, LocalView, Rules
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.difficulty import MAX_HASH
+from chain.consensus.traits import Counted, Production, Traits
 from chain.consensus.validators import Agents, Holdings
 from chain.crypto.hashing import grind
 from chain.encoding import decode, encode
@@ -50,16 +51,30 @@ def get_hash_rates(agents: Agents) -> Holdings:
     return Holdings("hash rate", rates, 1, 2, is_reached_by_equal=False, nodes=tuple(agents))
 
 
-class HashingRules[S](Rules[S]):
+class HashingRules[S](Rules[S], Traits):
     """Rules under which blocks need work. Confirmations make them final."""
 
     finality = Finality.DEPTH
     proposes_on_demand = True
-    parameters: Any
+    counted = Counted.BLOCKS
+    may_idle = False
+    counts_energy = True
     grind_scale: int
     """Factor by which nonces are easier to find than the difficulty says; 0 accepts any nonce."""
     marks_free_blocks = False
     """Whether miners mark the blocks that they find on demand."""
+
+    def __init__(self, parameters: Any) -> None:
+        self.parameters = parameters
+        self.production = Production.MINED_ON_COMMAND if parameters.mining == "manual" else Production.MINED
+
+    @abstractmethod
+    def build_seal(self, parent: S, time_us: int) -> bytes:
+        """Return the ``consensus`` of a plain block that work finds at a time."""
+
+    @abstractmethod
+    def seal(self, block: Block) -> Block:
+        """Return the block with a nonce that meets the target which its header claims."""
 
     def finalized(self, view: LocalView) -> BlockRecord:
         head = self.head(view)

@@ -24,6 +24,7 @@ Simplifications: Signatures are Ed25519 instead of secp256k1, so a block names i
 Nodes accept blocks from the future at once. The variant ``aura`` is in chain/consensus/aura.py.
 """
 
+from collections.abc import Iterable
 from typing import Annotated, Final, Literal
 
 import msgspec
@@ -45,6 +46,7 @@ from chain.consensus.base import (
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.quorums import Quorum, compute_majority
 from chain.consensus.signing_turns import SigningTurns
+from chain.consensus.traits import Counted, Production, Traits
 from chain.consensus.uptime import RunningAgent
 from chain.consensus.validators import Agents, Holdings, Keyring, ProtocolContext, build_keyring, is_signed, sign_block
 from chain.encoding import decode, encode
@@ -211,10 +213,15 @@ class CliqueState(msgspec.Struct, frozen=True, array_like=True):
     hash: bytes = bytes(32)
 
 
-class CliqueRules(Rules[CliqueState]):
+class CliqueRules(Rules[CliqueState], Traits):
     """Checks signers, turns and votes. One object serves every node."""
 
     finality = Finality.DEPTH
+    production = Production.IN_TURNS
+    counted = Counted.BLOCKS
+    may_idle = False
+    counts_energy = True
+    offers_reserves = True
 
     def __init__(
         self,
@@ -319,6 +326,10 @@ class CliqueRules(Rules[CliqueState]):
 
     def wakes_agents(self, parent: CliqueState, state: CliqueState) -> bool:
         return self.rules_version < 3  # from version 3 on, chain/consensus/signing_turns.py does
+
+    def may_go_on(self, state: CliqueState, accounts: Iterable[Address]) -> bool:
+        """Return whether one of some signers has a turn left. A minority doesn't stop at once."""
+        return any(map(state.snapshot.may_sign, accounts))
 
 
 class CliqueSigner(RunningAgent):

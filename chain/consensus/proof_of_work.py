@@ -35,6 +35,7 @@ from chain.consensus.difficulty import (
 )
 from chain.consensus.mining import MAX_GRIND_HASHES, HashingAgent, HashingRules, decode_seal, grind_nonce, is_free
 from chain.consensus.validators import ProtocolContext
+from chain.encoding import encode
 from chain.errors import InvalidBlock, InvalidScenario
 from chain.ledger.block import Block
 from chain.ledger.context import StakeChange
@@ -100,10 +101,12 @@ class WorkState(msgspec.Struct, frozen=True, array_like=True, gc=False):
 class ProofOfWorkRules(HashingRules[WorkState]):
     """Checks and counts work. One object serves every node."""
 
+    parameters: ProofOfWorkParameters
+
     def __init__(
         self, parameters: ProofOfWorkParameters, hash_rate_per_s: int, rules_version: int = RULES_VERSION
     ) -> None:
-        self.parameters = parameters
+        super().__init__(parameters)
         is_adjusted = parameters.retarget_window > 0 and parameters.mining == "automatic"
         self.marks_free_blocks = is_adjusted and rules_version >= 5
         hashes = max(1, hash_rate_per_s * parameters.interval // SECOND)
@@ -174,8 +177,13 @@ class ProofOfWorkRules(HashingRules[WorkState]):
         """Return the scaled target for a header's hash."""
         return self.limit_target((decode_compact(bits) + 1) * self.grind_scale - 1)
 
+    def compute_next_work(self, state: WorkState) -> int:
+        return compute_work(decode_compact(state.next_bits))
+
+    def build_seal(self, parent: WorkState, time_us: int) -> bytes:
+        return encode(WorkSeal(parent.next_bits))
+
     def seal(self, block: Block) -> Block:
-        """Return the block with a nonce that meets its target."""
         return grind_nonce(block, self.get_ground_target(decode_seal(WorkSeal, block.header.consensus).bits))
 
 
@@ -199,7 +207,7 @@ class Miner(HashingAgent):
     def work(self, view: LocalView) -> Effects:
         if not self.hash_rate_per_s or self.rules.parameters.mining == "manual":
             return [CancelTimer(_MINE)]
-        work = compute_work(decode_compact(view.heaviest().state.next_bits))
+        work = self.rules.compute_next_work(view.heaviest().state)
         mean_us = work * SECOND // self.hash_rate_per_s
         wait_us = max(1, view.draw_exponential(mean_us, _MINE))  # time must advance, whatever the hash rate
         return [SetTimer(_MINE, TimeUs(view.now_us + wait_us))]

@@ -14,6 +14,7 @@ import msgspec
 from chain.consensus.base import Envelope, Finality, LocalView, Rules
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.quorums import Quorum, compute_majority
+from chain.consensus.traits import Counted, Production, Traits
 from chain.consensus.validators import Agents, Holdings, Keyring
 from chain.encoding import decode, encode
 from chain.errors import InvalidBlock, InvalidMessage
@@ -89,15 +90,20 @@ class RaftState(msgspec.Struct, frozen=True, array_like=True, gc=False):
     term: int
 
 
-class RaftRules(Rules[RaftState]):
+class RaftRules(Rules[RaftState], Traits):
     """Checks entries and messages. One object serves every node."""
 
     finality = Finality.INSTANT
     tolerates_liars = False
+    production = Production.IN_TURNS
+    counted = Counted.VOTES
+    may_idle = False
+    counts_energy = True
 
-    def __init__(self, keyring: Keyring, interval_us: int, rules_version: int = RULES_VERSION) -> None:
+    def __init__(self, keyring: Keyring, interval_us: int, timeout_us: int, rules_version: int = RULES_VERSION) -> None:
         self.keyring = keyring
         self.interval_us = interval_us
+        self.timeout_us = timeout_us
         self.rules_version = rules_version
         self.members = tuple(validator.index for validator in keyring.validators if validator.power)
         self.majority = compute_majority(len(self.members))

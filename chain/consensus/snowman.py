@@ -43,6 +43,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.consensus.quorums import Quorum
 from chain.consensus.snowball import ALPHA, BETA, K
 from chain.consensus.snowman_polls import PollParameters, Polls
+from chain.consensus.traits import Counted, Production, Traits
 from chain.consensus.uptime import RunningAgent
 from chain.consensus.validators import Agents, Holdings, Keyring, ProtocolContext, build_keyring, is_signed, sign_block
 from chain.encoding import decode, encode
@@ -117,15 +118,21 @@ class SnowmanState(msgspec.Struct, frozen=True, array_like=True, gc=False):
     time_us: TimeUs
 
 
-class SnowmanRules(Rules[SnowmanState]):
+class SnowmanRules(Rules[SnowmanState], Traits):
     """Checks windows and proposers. One object serves every node."""
 
     finality = Finality.INSTANT
+    production = Production.IN_TURNS
+    counted = Counted.POLLS
+    may_idle = False
+    counts_energy = True
+    has_overlapping_quorums = False
 
     def __init__(self, parameters: SnowmanParameters, keyring: Keyring, seed: int) -> None:
         self.parameters = parameters
         self.keyring = keyring
         self.seed = seed
+        self.timeout_us = parameters.window
         self.cumulative = list(accumulate(validator.power for validator in keyring.validators))
         self._proposers: dict[tuple[int, int], int] = {}  # a cache, since many nodes look up the same windows
 

@@ -38,6 +38,7 @@ from chain.consensus.tendermint_messages import (
     get_signed_data,
     get_topic,
 )
+from chain.consensus.traits import Counted, Production, Traits
 from chain.consensus.validators import Agents, Holdings, Keyring
 from chain.encoding import decode
 from chain.errors import InvalidBlock, InvalidMessage
@@ -120,17 +121,23 @@ class TendermintState(msgspec.Struct, frozen=True, array_like=True):
         return self.now.powers
 
 
-class TendermintRules(Rules[TendermintState]):
+class TendermintRules(Rules[TendermintState], Traits):
     """Checks blocks, signatures and evidence. One object serves every node."""
 
     finality = Finality.INSTANT
     takes_stake = True
+    production = Production.IN_TURNS
+    counted = Counted.VOTES
+    may_idle = False
+    counts_energy = True
+    loses_absent_turns = True
 
     def __init__(self, parameters: TendermintParameters, keyring: Keyring, book: StakeBook) -> None:
         """``book`` holds the stakes at genesis."""
         self.parameters = parameters
         self.keyring = keyring
         self.book = book
+        self.timeout_us = parameters.timeout_propose
         self._index: dict[bytes, int] = {validator.account: validator.index for validator in keyring.validators}
 
     def genesis(self, block: Block) -> TendermintState:
@@ -260,6 +267,9 @@ class TendermintRules(Rules[TendermintState]):
 
     def get_quorum(self, total: int) -> Quorum:
         return Quorum(compute_quorum(total), is_needed_for_blocks=True)
+
+    def list_convicted(self, record: BlockRecord) -> list[int]:
+        return [piece.one.validator for piece in decode(TendermintSeal, record.block.header.consensus).evidence]
 
     def get_proposer(self, state: TendermintState, round_: int) -> int:
         """Return the proposer's index for a round at the height after ``state``: proposer(h, round)."""

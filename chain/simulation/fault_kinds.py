@@ -11,10 +11,8 @@ from typing import Annotated, ClassVar, Final, get_args
 import msgspec
 import numpy as np
 
-from chain.adversary.behaviours import NO_OLD_KEYS, get_refusal
+from chain.adversary.behaviours import get_refusal
 from chain.adversary.byzantine import WrongClock
-from chain.consensus.delegated_proof_of_stake import DelegatedRules
-from chain.consensus.tendermint_rules import TendermintRules
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.network.placement import BRIDGE, HALVES
 from chain.randomness import draw_below, draw_exponential
@@ -150,7 +148,7 @@ class OldKeys(Stop, frozen=True):
         return super().is_offered(world, where) and not cls().find_refusal(world)
 
     def find_refusal(self, world: World) -> str | None:
-        return None if isinstance(world.consensus.rules, DelegatedRules) else NO_OLD_KEYS
+        return get_refusal(world.consensus.rules, "second-history") or None
 
     def end(self, world: World, fault: ActiveFault) -> None:
         super().end(world, fault)
@@ -222,8 +220,8 @@ class LongRange(LocalFault, frozen=True):
         return split_groups(world, ((sellers[0], self.find_newcomer(world)),))._replace(nodes=sellers)
 
     def find_refusal(self, world: World) -> str | None:
-        if not isinstance(world.consensus.rules, TendermintRules):
-            return "the long-range attack on a newcomer is simulated for Tendermint"
+        if refusal := get_refusal(world.consensus.rules, "long-range"):
+            return refusal
         if len(select_nodes(world, self.get_where())) > world.node_count - 2:
             return "two nodes must keep their keys: a newcomer, and one that stays"
         if self.find_newcomer(world) < 0:

@@ -8,15 +8,9 @@ from itertools import pairwise
 from operator import itemgetter
 from typing import Final, NamedTuple
 
-from chain.consensus.aura import AuraRules
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.delegated_proof_of_stake import DelegatedRules
-from chain.consensus.gasper import GasperRules
-from chain.consensus.mining import HashingAgent, HashingRules
-from chain.consensus.protocol_file import find_file_name
-from chain.consensus.raft import RaftAgent
-from chain.consensus.snowman import SnowmanRules
-from chain.consensus.tendermint_rules import TendermintRules
+from chain.consensus.mining import HashingAgent
+from chain.consensus.traits import MIN_DELAY_US, Production
 from chain.consensus.validators import Holdings
 from chain.simulation import commands as c
 from chain.simulation.collusion_attack import list_voters
@@ -24,14 +18,12 @@ from chain.simulation.idling import Idling
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.misbehaviour import find_shared_keys
 from chain.simulation.world import World
-from chain.units import SECOND, TimeUs
+from chain.units import TimeUs
 
 HALTED_INTERVALS: Final = 6
 """Intervals without a block after which a chain is called halted. Single validators often miss their turn."""
 UNLUCKY_INTERVALS: Final = 20
 """The same for blocks that come at random times. By chance, one gap in 500 million is longer."""
-MIN_DELAY_US: Final = 2 * SECOND
-"""No shorter delay counts as late, however short the block interval is."""
 SYNC_INTERVALS: Final = 3
 """After this many block intervals, a node that lacks a block is out of sync."""
 _DISTURBANCES: Final = (c.CutNode, c.CutLink, c.SetLag, c.SetLinkLag, c.HoldMessages, c.TurnByzantine, c.RevokeAccess)
@@ -54,8 +46,7 @@ class Gap(NamedTuple):
 
 def is_on_demand(world: World) -> bool:
     """Return whether blocks are made only on request."""
-    rules = world.consensus.rules
-    return isinstance(rules, HashingRules) and rules.parameters.mining == "manual"
+    return world.consensus.traits.production is Production.MINED_ON_COMMAND
 
 
 def compute_sync_delay_us(world: World) -> int:
@@ -109,30 +100,23 @@ def list_halts(world: World, gaps: Sequence[Gap]) -> list[Gap]:
     """Return the gaps that are too long for a working network."""
     if is_on_demand(world):
         return []
+    traits = world.consensus.traits
     turn_us = get_turn_us(world)
-    limit_us = HALTED_INTERVALS * turn_us
     unlucky_us = UNLUCKY_INTERVALS * turn_us
+    may_be_random = traits.production is Production.UNKNOWN and not is_voted(world)
+    limit_us = unlucky_us if may_be_random else HALTED_INTERVALS * turn_us
     long = [gap for gap in gaps if gap.span_us > limit_us]
-    if isinstance(world.consensus.rules, HashingRules):
+    if traits.may_idle:
+        long = leave_out_idle_time(world, long, limit_us)
+    if traits.production is Production.MINED:
         return [gap for gap in long if gap.span_us > unlucky_us or _lacks_miners(world, gap)]
-    if find_file_name(world.consensus.name):  # without votes, its blocks may come at random times
-        return leave_out_idle_time(world, long, limit_us if is_voted(world) else unlucky_us)
     return [gap for gap in long if gap.span_us > unlucky_us or not _skips_stopped_proposers(world, gap)]
 
 
 def get_turn_us(world: World) -> int:
     """Return how much time one absent proposer can cost."""
-    rules = world.consensus.rules
-    waits_us = [rules.interval_us, MIN_DELAY_US]
-    if isinstance(rules, DelegatedRules):
-        waits_us.append(rules.parameters.repetitions * rules.interval_us)
-    elif isinstance(rules, TendermintRules):
-        waits_us.append(rules.parameters.timeout_propose)
-    elif isinstance(rules, SnowmanRules):
-        waits_us.append(rules.parameters.window)
-    elif member := world.consensus.find(RaftAgent, min(world.consensus.agents, default=0)):
-        waits_us.append(member.parameters.election_timeout)
-    return max(waits_us)
+    consensus = world.consensus
+    return max(consensus.rules.interval_us, consensus.traits.timeout_us, MIN_DELAY_US)
 
 
 def _lacks_miners(world: World, gap: Gap) -> bool:
@@ -165,7 +149,7 @@ def leave_out_idle_time(world: World, gaps: Sequence[Gap], limit_us: int) -> lis
 def _skips_stopped_proposers(world: World, gap: Gap) -> bool:
     """Return whether proposers take turns, and all that was wrong in a gap is that a tolerated share was stopped."""
     rules = world.consensus.rules
-    if not isinstance(rules, AuraRules | DelegatedRules | GasperRules | TendermintRules) or _is_disturbed(world, gap):
+    if not world.consensus.traits.loses_absent_turns or _is_disturbed(world, gap):
         return False
     power = rules.get_holdings(world.get_canonical(gap.since_us).state, world.consensus.agents)
     total = sum(power.amounts)

@@ -1,4 +1,4 @@
-"""When a custom protocol may rest. It doesn't declare whether it makes empty blocks, so its run has to show that."""
+"""When a protocol may rest. If it doesn't declare that it makes empty blocks, its run has to show that."""
 
 from bisect import bisect_right
 from collections.abc import Iterator

@@ -3,8 +3,7 @@
 from collections.abc import Iterator
 
 from chain.adversary.byzantine import Silent
-from chain.consensus.mining import HashingRules
-from chain.consensus.snowman import SnowmanRules
+from chain.consensus.traits import Counted
 from chain.simulation import commands as c
 from chain.simulation.collusion_attack import SharedKeys, assign_keys
 from chain.simulation.fault_base import find_faults
@@ -24,7 +23,8 @@ def find_shared_keys(world: World, at_us: int) -> SharedKeys:
 
 def find_silent(world: World, at_us: int) -> set[int]:
     """Return the nodes that cast no votes, even while they run."""
-    if isinstance(world.consensus.rules, HashingRules | SnowmanRules):  # miners don't vote; polls are always answered
+    traits = world.consensus.traits
+    if traits.production.is_mined or traits.counted is Counted.POLLS:  # miners don't vote; polls are always answered
         return set()
     latest = {turn.node: (turned_us, turn.behaviour) for turned_us, turn in _iter_turns(world, at_us)}
     return {

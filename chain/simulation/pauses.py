@@ -5,14 +5,9 @@ This is the one definition for the verdict and the screens. It only measures; st
 
 from collections.abc import Callable, Iterator, Sequence
 from operator import attrgetter, itemgetter
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
-from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.delegated_proof_of_stake import DelegatedRules
-from chain.consensus.gasper import GasperRules
-from chain.consensus.mining import HashingRules
-from chain.consensus.protocol_file import find_file_name
 from chain.simulation.facts import is_never_final
 from chain.simulation.halts import (
     HALTED_INTERVALS,
@@ -23,12 +18,9 @@ from chain.simulation.halts import (
     leave_out_idle_time,
 )
 from chain.simulation.joining import Joining, is_voted
-from chain.simulation.safety import counts_signers, has_fixed_depth
+from chain.simulation.safety import counts_signers, has_fixed_depth, has_unknown_depth
 from chain.simulation.world import World
 from chain.units import TimeUs
-
-FINALITY_EPOCHS: Final = 4
-"""Gasper finalizes its first checkpoint after four epochs, and later ones within three."""
 
 
 class Pace(NamedTuple):
@@ -60,12 +52,8 @@ class Pause(NamedTuple):
 
 def count_intervals_to_finality(world: World, holders: int) -> int:
     """Return the number of block intervals within which a working network makes a block final."""
-    rules = world.consensus.rules
-    if isinstance(rules, GasperRules):
-        return FINALITY_EPOCHS * rules.constants.slots_per_epoch
-    if isinstance(rules, DelegatedRules):
-        return 2 * holders * rules.parameters.repetitions
-    return 2 * max(1, world.consensus.depth)
+    consensus = world.consensus
+    return consensus.traits.get_rhythm(holders).finality or 2 * max(1, consensus.depth)
 
 
 def count_holders(world: World, block: BlockRecord) -> int:
@@ -74,24 +62,16 @@ def count_holders(world: World, block: BlockRecord) -> int:
 
 
 def get_round_us(world: World, holders: int) -> int:
-    """Return the length of an epoch, or of a round of delegated producers; 0 under other protocols."""
-    rules = world.consensus.rules
-    if isinstance(rules, GasperRules):
-        return rules.constants.slots_per_epoch * rules.interval_us
-    if isinstance(rules, DelegatedRules):
-        return holders * rules.parameters.repetitions * rules.interval_us
-    return 0
+    """Return the length of an epoch, or of a round of producers; 0 if finality needs neither."""
+    rhythm = world.consensus.traits.get_rhythm(holders)
+    return (rhythm.epoch or rhythm.round) * world.consensus.rules.interval_us
 
 
 def compute_pace(world: World, holders: int, *, is_first: bool = False) -> Pace:
     """Return the usual time between two rises of the final height, or until the first, and what is long."""
     rules = world.consensus.rules
     round_us = get_round_us(world, holders)
-    usual_us = rules.interval_us
-    if isinstance(rules, GasperRules):
-        usual_us = round_us
-    elif isinstance(rules, DelegatedRules):
-        usual_us *= rules.parameters.repetitions
+    usual_us = world.consensus.traits.get_rhythm(holders).step * rules.interval_us
     turns = UNLUCKY_INTERVALS if _may_be_unlucky(world) else HALTED_INTERVALS
     long_us = usual_us + round_us if round_us else turns * get_turn_us(world) + 1
     first_us = count_intervals_to_finality(world, holders) * rules.interval_us
@@ -99,12 +79,9 @@ def compute_pace(world: World, holders: int, *, is_first: bool = False) -> Pace:
 
 
 def compute_expected_us(world: World, pause: Pause) -> int:
-    """Return the time within which a healthy network ends a pause.
-
-    Under EOS's rule, the first takes between two rounds, from which the limits are derived, and three.
-    """
-    rules = world.consensus.rules
-    is_slower = pause.is_first and isinstance(rules, DelegatedRules) and rules.is_eos
+    """Return the time within which a healthy network ends a pause."""
+    rhythm = world.consensus.traits.get_rhythm(count_holders(world, pause.final))
+    is_slower = pause.is_first and rhythm.is_first_late
     return pause.pace.long_us if is_slower else pause.pace.usual_us
 
 
@@ -118,7 +95,7 @@ def is_paused(world: World, at_us: TimeUs, head: BlockRecord, find_final: Callab
 
 
 def list_pauses(world: World, rise_us: int = 0) -> list[Pause]:
-    """Return the pauses of a run. Long ones leave out the time in which a protocol file may rest.
+    """Return the pauses of a run. Long ones leave out the time in which a protocol may rest.
 
     Given a time at which the final height rose, the pauses that end until then are not measured, and left out.
     """
@@ -164,7 +141,7 @@ def _measure_pauses(world: World, finals: Iterator[tuple[TimeUs, BlockRecord]]) 
             final = latest
             pace = later_pace
     pauses.append(Pause(Gap(since_us, world.now_us, is_ongoing=True), final, pace))
-    if find_file_name(world.consensus.name):
+    if world.consensus.traits.may_idle:
         return [busy for pause in pauses for busy in _split_at_idle_time(world, pause)]
     return pauses
 
@@ -181,9 +158,7 @@ def _is_finality_due(world: World) -> bool:
 
 def _may_be_unlucky(world: World) -> bool:
     """Return whether finality follows from blocks that may come at random times."""
-    rules = world.consensus.rules
-    is_own_depth = rules.finality is Finality.DEPTH and bool(find_file_name(world.consensus.name))
-    return is_own_depth or isinstance(rules, HashingRules)
+    return has_unknown_depth(world) or world.consensus.traits.production.is_mined
 
 
 def _iter_finals(world: World, since_us: int = 0) -> Iterator[tuple[TimeUs, BlockRecord]]:

@@ -1,6 +1,6 @@
 """Lets one miner at a time pay its blocks to somebody else's account. A mined block needs no key, so any will do."""
 
-from chain.consensus.mining import HashingAgent, HashingRules
+from chain.consensus.mining import HashingAgent
 from chain.errors import CommandRefused, NodeRefused
 from chain.node.view import Payee
 from chain.simulation.commands import SetPayee
@@ -26,7 +26,7 @@ def get_paid_account(world: World, node: int, at_us: TimeUs) -> Address:
 
 def explain_no_payee(world: World) -> str:
     """Return why no node of a run can be given a payee; empty if its miners can."""
-    if not isinstance(world.consensus.rules, HashingRules):
+    if not world.consensus.traits.production.is_mined:
         return "nobody mines under this protocol: a block pays the validator that makes it"
     if not world.access.is_public:
         return "in a network with permissions, a block has to pay the member that mines it"

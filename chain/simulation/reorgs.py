@@ -9,7 +9,7 @@ import numpy as np
 
 from chain.consensus.base import Rules
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.protocol_file import find_file_name
+from chain.consensus.traits import Counted
 from chain.simulation.facts import get_online_heads, is_ancestor
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
@@ -95,9 +95,9 @@ class ReorgFinder:
         self._found: dict[tuple[int, int], list[ObservedReorg]] = {}
         rules = world.consensus.rules
         is_heaviest = type(rules).head is Rules.head
-        is_shipped = not find_file_name(world.consensus.name)  # the head of a user's protocol need not be final
+        is_known = world.consensus.traits.counted is not Counted.UNKNOWN  # otherwise its head need not be final
         self._is_voted = is_voted(world)
-        self._follows_final = self._is_voted and is_shipped
+        self._follows_final = self._is_voted and is_known
         if self._follows_final:
             ranges = [] if _is_final_in_order(world) else [(1, len(world.tree))]
             self._iter_changes = _iter_final_changes

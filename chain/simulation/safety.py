@@ -7,13 +7,9 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from chain.consensus.aura import AuraRules
 from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.delegated_proof_of_stake import DelegatedRules
-from chain.consensus.mining import HashingRules
-from chain.consensus.proof_of_authority import CliqueRules
-from chain.consensus.protocol_file import find_file_name
+from chain.consensus.traits import Counted
 from chain.simulation.facts import is_never_final
 from chain.simulation.world import World
 from chain.units import TimeUs
@@ -21,13 +17,18 @@ from chain.units import TimeUs
 
 def has_fixed_depth(world: World) -> bool:
     """Return whether a fixed number of confirmations makes a block final, whoever has made them."""
-    return isinstance(world.consensus.rules, HashingRules | CliqueRules)
+    return world.consensus.traits.counted is Counted.BLOCKS
 
 
 def counts_signers(world: World) -> bool:
     """Return whether confirmations make a block final only if different signers made them, as in Aura and BitShares."""
-    rules = world.consensus.rules
-    return rules.finality is Finality.DEPTH and isinstance(rules, AuraRules | DelegatedRules)
+    return world.consensus.traits.counted is Counted.SIGNERS
+
+
+def has_unknown_depth(world: World) -> bool:
+    """Return whether confirmations make a block final, by a rule that the protocol doesn't name."""
+    consensus = world.consensus
+    return consensus.rules.finality is Finality.DEPTH and consensus.traits.counted is Counted.UNKNOWN
 
 
 def list_conflicting_finals(world: World, path: Sequence[BlockRecord], at_us: TimeUs) -> list[BlockRecord]:
@@ -78,7 +79,7 @@ def _iter_finals(world: World, branch_lengths: dict[int, int]) -> Iterator[Block
         return
     for record in rivals:
         yield from _iter_finals_on_arrival(world, record)
-    if find_file_name(world.consensus.name):  # its rules may derive finality from votes that come after the block
+    if world.consensus.traits.counted is Counted.UNKNOWN:  # finality may follow from votes that come after the block
         yield from (world.view(node).get_finalized() for node in range(world.node_count))
 
 

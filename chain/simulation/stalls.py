@@ -5,10 +5,8 @@ from collections.abc import Sequence
 from operator import attrgetter
 from typing import Final, NamedTuple
 
-from chain.consensus.base import Finality, Rules
+from chain.consensus.base import Rules
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.gasper import GasperRules
-from chain.consensus.protocol_file import find_file_name
 from chain.simulation.collusion_attack import list_voters
 from chain.simulation.halts import (
     HALTED_INTERVALS,
@@ -32,8 +30,8 @@ from chain.simulation.pauses import (
     get_round_us,
     list_pauses,
 )
-from chain.simulation.safety import has_fixed_depth
-from chain.simulation.votes import find_missing, read_votes
+from chain.simulation.safety import has_fixed_depth, has_unknown_depth
+from chain.simulation.votes import find_missing
 from chain.simulation.world import World
 
 _PUBLISHED: Final = attrgetter("published_us")
@@ -91,8 +89,7 @@ class HaltFinder:
 
 def _stops_only_with_blocks(world: World) -> bool:
     """Return whether finality can't be stuck while the chain grows."""
-    is_own_depth = world.consensus.rules.finality is Finality.DEPTH and bool(find_file_name(world.consensus.name))
-    return is_voted(world) or has_fixed_depth(world) or is_own_depth
+    return is_voted(world) or has_fixed_depth(world) or has_unknown_depth(world)
 
 
 def _get_grace_us(world: World, holders: int) -> int:
@@ -101,10 +98,8 @@ def _get_grace_us(world: World, holders: int) -> int:
     If an epoch's deciding votes are included only in the next epoch, Gasper finalizes an epoch later. This is normal
     with few validators, unequal stakes or some stake offline. Likewise, producers may need one more round.
     """
-    round_us = get_round_us(world, holders)
-    if isinstance(world.consensus.rules, GasperRules) or not round_us:
-        return round_us
-    return holders * get_turn_us(world)
+    rhythm = world.consensus.traits.get_rhythm(holders)
+    return holders * get_turn_us(world) if rhythm.round else rhythm.epoch * world.consensus.rules.interval_us
 
 
 class _Judge:
@@ -176,7 +171,7 @@ class _Judge:
     def _had_too_few_votes(self, end_us: int) -> bool:
         """Return whether the round that ends at a time lacked votes. One that isn't due yet counts if it can come."""
         head = self._get_head(end_us - 1)
-        votes = read_votes(self._world, head, end_us - self._round_us)
+        votes = self._world.consensus.traits.read_votes(head, end_us - self._round_us)
         arrived = {node for node, has_arrived in votes.items() if has_arrived}
         return self._is_short(head, arrived | self._find_able(end_us - 1).difference(votes))
 

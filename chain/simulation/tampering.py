@@ -19,9 +19,8 @@ import msgspec
 
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.ghost import GhostRules
+from chain.consensus.mining import HashingRules
 from chain.consensus.proof_of_authority import SEAL_DOMAIN, CliqueRules, CliqueSeal
-from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.consensus.validators import sign_block
 from chain.encoding import decode, encode
 from chain.errors import ChainroomError, InvalidBlock, InvalidInput
@@ -182,7 +181,7 @@ class StoredCopy:
 
     def can_mine(self) -> bool:
         """Return whether a new seal can be made without other people's keys."""
-        return isinstance(self.world.consensus.rules, ProofOfWorkRules | GhostRules)
+        return self.world.consensus.traits.production.is_mined
 
     def find_broken(self) -> int | None:
         """Return the position of the first rejected block that has not been mined again, or None."""
@@ -194,7 +193,7 @@ class StoredCopy:
     def mine_again(self, position: int) -> None:
         """Give a block the correct parent, roots and seal. Raises InvalidInput if this takes more than work."""
         rules = self.world.consensus.rules
-        if not self.can_mine():
+        if not isinstance(rules, HashingRules):
             sentence = "Only proof-of-work blocks can be sealed again. This one would need its proposer's key."
             raise InvalidInput(
                 "seal",
@@ -203,12 +202,7 @@ class StoredCopy:
                 sentence=sentence,
             )
         self.get_opinion(position)
-        block = self._rebuild(position, self.blocks[position])
-        if isinstance(rules, ProofOfWorkRules):
-            block = rules.seal(block)
-        elif isinstance(rules, GhostRules):
-            block = rules.seal(block, self.records[position].state.difficulty)
-        self._set(position, block)
+        self._set(position, rules.seal(self._rebuild(position, self.blocks[position])))
         self.mined[position] = None
 
     def sign_again(self, position: int, signers: Collection[Address]) -> bool:

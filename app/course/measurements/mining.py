@@ -14,8 +14,6 @@ from app.run.blocks.heads import get_node_tip
 from app.run.cache import per_world
 from app.run.protocols.presentation import get_hash_rate
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.difficulty import compute_work, decode_compact
-from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.simulation.commands import TurnByzantine
 from chain.theory.mining import compute_stale_share
 from chain.units import SECOND, TimeUs
@@ -75,10 +73,10 @@ def measure_miners_for_majority(probe: Probe) -> int:
 
 def measure_difficulty(probe: Probe) -> float:
     """Return the difficulty of the next block, as a multiple of the first block's."""
-    rules = probe.world.consensus.rules
-    if not isinstance(rules, ProofOfWorkRules):
+    traits = probe.world.consensus.traits
+    if not traits.production.is_mined:
         raise TypeError("it needs proof of work")
-    return compute_work(decode_compact(probe.head.state.next_bits)) / compute_work(decode_compact(rules.initial_bits))
+    return traits.compute_next_work(probe.head.state) / traits.compute_next_work(probe.world.tree.records[0].state)
 
 
 def measure_block_time(probe: Probe, blocks: int) -> float:

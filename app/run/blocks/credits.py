@@ -4,8 +4,6 @@ from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.ghost import GhostRules, GhostSeal
-from chain.consensus.mining import HashingRules, decode_seal
 from chain.simulation.world import World
 from chain.units import Address
 
@@ -31,22 +29,17 @@ class Credit(NamedTuple):
         return "block reward" if self.earner is self.block else "uncle reward"
 
 
-def pays_uncles(world: World) -> bool:
-    """Return whether a run's protocol can reward a block that has lost a fork."""
-    return isinstance(world.consensus.rules, GhostRules)
-
-
 def iter_credits(world: World, block: BlockRecord) -> Iterator[tuple[Address, Credit]]:
     """Yield whom a block pays how much, beginning with its own reward."""
     execution = world.ledger.execution(block.hash)
     header = block.block.header
     rewards = execution.rewards
-    uncles = decode_seal(GhostSeal, header.consensus).uncles if rewards and pays_uncles(world) else ()
+    uncles = world.consensus.traits.list_uncles(block) if rewards else ()
     paired = rewards[: 2 * len(uncles)]  # each uncle's reward is followed by the one for naming it
     amount = execution.subsidy + execution.tips + sum(reward.amount for reward in paired[1::2])
     yield header.proposer, Credit(block, amount, block, execution.subsidy, execution.tips)
     for uncle, reward in zip(uncles, paired[::2], strict=False):
-        yield reward.address, Credit(block, reward.amount, world.tree[uncle.hash])
+        yield reward.address, Credit(block, reward.amount, world.tree[uncle])
     for reward in rewards[len(paired) :]:
         yield reward.address, Credit(block, reward.amount)
 
@@ -55,7 +48,7 @@ def find_maker(world: World, block: BlockRecord) -> int:
     """Return the node whose block it is. A miner can name any account, while a validator's may be sent by an ally."""
     proposers = world.setup.proposers
     proposer = block.block.header.proposer
-    is_signed = not isinstance(world.consensus.rules, HashingRules)
+    is_signed = not world.consensus.traits.production.is_mined
     if proposers[block.origin] == proposer:  # the usual case, which needs no search
         return block.origin
     return proposers.index(proposer) if is_signed and proposer in proposers else block.origin

@@ -3,7 +3,7 @@
 from typing import Literal
 
 from app.base.formatting import format_coins
-from app.run.blocks.credits import Credit, pays_uncles, read_block_reward
+from app.run.blocks.credits import Credit, read_block_reward
 from app.run.blocks.index import get_index
 from app.run.blocks.known_chain import KnownChain
 from chain.consensus.block_tree import BlockRecord
@@ -26,7 +26,7 @@ def find_reward_status(known: KnownChain, block: BlockRecord) -> RewardStatus:
         return "on chain" if earning.block is block else "uncle"
     is_recent = known.head.height < block.height + MAX_GENERATIONS
     is_eligible = is_recent and block.parent is not None and known.is_on_chain(block.parent)
-    return "possible uncle" if is_eligible and pays_uncles(known.world) else "unpaid"
+    return "possible uncle" if is_eligible and known.world.consensus.traits.pays_uncles else "unpaid"
 
 
 def describe_earning(known: KnownChain, block: BlockRecord, name: str = "This block") -> str:
@@ -40,7 +40,7 @@ def describe_earning(known: KnownChain, block: BlockRecord, name: str = "This bl
         return f"{name} can still earn an uncle reward until block {block.height + MAX_GENERATIONS}."
     if known.get_status(block) != "lost":
         return f"{name} earns a reward only if its branch wins."
-    if not pays_uncles(known.world):
+    if not known.world.consensus.traits.pays_uncles:
         return f"{name} earns no reward, since it is not on the chain."
     if block.parent is not None and known.is_on_chain(block.parent):
         return f"{name} earns no reward, since it wasn't included as an uncle in time."

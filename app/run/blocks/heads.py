@@ -10,7 +10,7 @@ from operator import attrgetter
 from app.base.glyphs import RIVAL
 from app.run.cache import Latest, per_world
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.protocol_file import find_file_name
+from chain.consensus.traits import Counted
 from chain.simulation.facts import compute_heads, is_ancestor, is_never_final
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
@@ -59,11 +59,11 @@ def get_contested(world: World) -> list[BlockRecord]:
 def get_letter(world: World, record: BlockRecord, at_us: TimeUs) -> str:
     """Return what tells a block from others of its height: ``a`` for the first. Empty if ``′`` is enough for that.
 
-    It is enough for two blocks, except under a protocol file, whose nodes may disagree for good on which one counts.
+    It is enough for two blocks, unless finality is of an unknown kind, under which nodes may disagree for good.
     """
     siblings = _get_siblings(world).by_height.get(record.height, ())
     published = [sibling.hash for sibling in siblings if sibling.published_us <= at_us]
-    most_unlettered = 1 if find_file_name(world.consensus.name) else 2
+    most_unlettered = 1 if world.consensus.traits.counted is Counted.UNKNOWN else 2
     if len(published) <= most_unlettered or record.hash not in published:
         return ""
     return write_letters(published.index(record.hash))

@@ -29,7 +29,6 @@ from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.gasper import GasperRules
 from chain.simulation.facts import is_ancestor, list_competing_tips
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
@@ -234,11 +233,13 @@ class KnownChain:
 
     def _list_slots(self, first_us: int, last_us: int) -> list[int]:
         """Return the starts of the slots between two blocks, and of those in which the later one gets its votes."""
-        rules = self.world.consensus.rules
-        if not isinstance(rules, GasperRules):
+        consensus = self.world.consensus
+        epoch = consensus.traits.get_rhythm(self.world.node_count).epoch
+        if not epoch:
             return []
-        last_slot = rules.get_slot(TimeUs(min(last_us, self.at_us))) + 2 * rules.constants.slots_per_epoch
-        return [rules.get_start_us(slot + 1) for slot in range(rules.get_slot(TimeUs(first_us)), last_slot)]
+        slot_us = consensus.rules.interval_us
+        last_slot = min(last_us, self.at_us) // slot_us + 2 * epoch
+        return [(slot + 1) * slot_us for slot in range(first_us // slot_us, last_slot)]
 
     def find_final_us(self, record: BlockRecord) -> TimeUs | None:
         """Return since when a block has been final; None if it is not."""

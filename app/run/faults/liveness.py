@@ -17,7 +17,7 @@ from app.run.blocks.heads import get_canonical
 from app.run.cache import Latest
 from app.run.reasons import Halted, Partitioned, TooFewValidators, Turnout
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.mining import HashingAgent, HashingRules
+from chain.consensus.mining import HashingAgent
 from chain.network.topology import IntArray
 from chain.simulation.collusion_attack import SharedKeys, list_voters
 from chain.simulation.halts import HALTED_INTERVALS, is_on_demand
@@ -146,7 +146,7 @@ class Liveness:
 
     def _find_silence(self, node: int) -> Halted | None:
         rules = self._world.consensus.rules
-        if isinstance(rules, HashingRules):  # a miner's wait has no memory, so no block is ever overdue
+        if self._world.consensus.traits.production.is_mined:  # a miner's wait has no memory, so no block is overdue
             return None
         latest_us = self.head.published_us
         canonical = get_canonical(self._world, self._at_us)

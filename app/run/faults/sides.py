@@ -4,7 +4,7 @@ A network that isn't split has one side. Each side weighs the validators by its 
 may lose their stake there. tests/app/run/faults/test_sides.py holds all this against the nodes' own views.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final, Literal, NamedTuple
 
 from app.run.blocks.heads import find_highest_head, get_canonical
@@ -13,9 +13,6 @@ from app.run.faults.liveness import Liveness, get_groups, get_interval_us
 from app.run.reasons import Turnout
 from chain.access import Right
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.mining import HashingRules
-from chain.consensus.proof_of_authority import CliqueState
-from chain.consensus.snowman import SnowmanRules
 from chain.network.topology import IntArray
 from chain.simulation import commands as c
 from chain.simulation.collusion_attack import SharedKeys, assign_keys
@@ -198,8 +195,9 @@ def _pick_witnesses(nodes: Sequence[int]) -> list[NodeId]:
 
 def _find_course(world: World, at_us: TimeUs, side: Side) -> Course:
     rules = world.consensus.rules
+    traits = world.consensus.traits
     turnout = side.turnout
-    if isinstance(rules, HashingRules):
+    if traits.production.is_mined:
         return "manual" if get_interval_us(world) is None else "mining"
     if turnout.needed == 1 and turnout.holders > 1:
         return "unknown"
@@ -207,8 +205,9 @@ def _find_course(world: World, at_us: TimeUs, side: Side) -> Course:
     if turnout.present < turnout.needed:
         if not needs_quorum:
             return "unfinal"
-        return "running out" if _may_sign(world, side.head, side.voters) else "waiting"
-    if isinstance(rules, SnowmanRules) and not rules.may_decide(turnout.present / turnout.total):
+        accounts = (world.tables.proposers[node] for node in side.voters)
+        return "running out" if traits.may_go_on(side.head.state, accounts) else "waiting"
+    if not traits.may_decide(turnout.present / turnout.total):
         return "marginal"
     return _find_delay(world, at_us, side, needs_quorum=needs_quorum) or "finalising"
 
@@ -236,10 +235,3 @@ def _had_time(world: World, at_us: TimeUs, side: Side) -> bool:
     liveness = Liveness(world, earlier_us, side.head)
     turnout = liveness.count_side(liveness.find_strongest() or 0)
     return turnout.present >= turnout.needed
-
-
-def _may_sign(world: World, head: BlockRecord, signers: Collection[int]) -> bool:
-    """Return whether one of some signers has a turn left under Clique, where a minority doesn't stop at once."""
-    state = head.state
-    accounts = (world.tables.proposers[node] for node in signers)
-    return isinstance(state, CliqueState) and any(map(state.snapshot.may_sign, accounts))

@@ -15,9 +15,6 @@ from app.run.faults.liveness import Liveness, get_interval_us
 from app.run.payments.transaction_words import name_reason
 from chain.adversary.byzantine import Byzantine
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.difficulty import compute_work, decode_compact
-from chain.consensus.ghost import GhostState
-from chain.consensus.proof_of_work import WorkState
 from chain.simulation import commands as c
 from chain.simulation.fault_base import find_faults
 from chain.simulation.joining import is_voted
@@ -71,7 +68,7 @@ def compute_outlook(world: World, node: NodeId, at_us: TimeUs) -> Outlook:
     if _is_disturbed(world, at_us):
         return Outlook()
     side = liveness.count_side(node)
-    if work := _find_work(head):
+    if work := world.consensus.traits.compute_next_work(head.state):
         return Outlook(interval_us=work * SECOND // side.present)
     if side.present < _STEADY_SHARE * side.total:
         return Outlook()
@@ -94,10 +91,3 @@ def _is_disturbed(world: World, at_us: TimeUs) -> bool:
     has_liar = any(isinstance(agent, Byzantine) for agent in world.consensus.agents.values())
     has_rival_rules = bool(world.tables.limits) and not world.setup.ledger.is_for_tests
     return has_liar or has_rival_rules or world.network.links.is_lagged
-
-
-def _find_work(head: BlockRecord) -> int | None:
-    """Return the hashes that the next block takes on average; None if it takes no work."""
-    if isinstance(head.state, WorkState):
-        return compute_work(decode_compact(head.state.next_bits))
-    return head.state.difficulty if isinstance(head.state, GhostState) else None

@@ -21,6 +21,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
 from chain.consensus.protocol_file import find_file_name
 from chain.consensus.registry import PROTOCOLS
+from chain.consensus.traits import Production
 from chain.consensus.validators import HasKeyring
 from chain.ledger.actions import Action
 from chain.simulation.commands import Command
@@ -196,6 +197,10 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """None if the real protocol is not known to treat a wrong clock differently."""
     trusts_members: bool = False
     """Whether a single dishonest member can break it."""
+    has_leader: bool = False
+    """Whether the maker of the head goes on making blocks, and is marked as the leader."""
+    hides_failed_proposals: bool = False
+    """Whether a block that no node follows is left out of the branches, since a proposal that fails is no fork."""
     has_fixed_coinbase: bool = False
     """Whether a block has to name its validator's own account, so that its fees can't go to another."""
     is_compared: bool = False
@@ -211,6 +216,8 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """Takes a block and the head above it. Returns the cost of undoing the block, as a sentence."""
     describe_progress: Callable[[BlockRecord, BlockRecord], str] = lambda *_: ""
     """Takes a block and the head above it. Returns a status short of final, such as ``justified``."""
+    estimate_final_us: Callable[[World, BlockRecord], int | None] = lambda *_: None
+    """Returns when a block becomes final if all goes well; None if the protocol has no timetable for that."""
     list_block_values: Callable[[World, BlockRecord], Iterable[tuple[NamedValue, Entity | None]]] = get_nothing
     """Returns protocol-specific fields for the block page, with the entities that Enter opens."""
     find_events: Callable[[World, BlockRecord, BlockRecord], Iterable[ProtocolEvent]] = get_nothing
@@ -281,7 +288,9 @@ def describe_role(world: World, node: int) -> str:
     """Return the name of a node's role."""
     if get_hash_rate(world, node):
         return "miner"
-    takes_part = node in world.consensus.agents if find_file_name(world.consensus.name) else get_power(world, node)
+    consensus = world.consensus
+    is_unknown = consensus.traits.production is Production.UNKNOWN
+    takes_part = node in consensus.agents if is_unknown else get_power(world, node)
     return get_presentation(world).role if takes_part else "full node"
 
 

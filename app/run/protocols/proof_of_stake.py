@@ -361,6 +361,17 @@ def _describe_vote(board: Board, at: _Epoch, name: str, record: MessageRecord) -
     return f"{name}●", "good", said
 
 
+def _estimate_final_us(world: World, block: BlockRecord) -> int:
+    """Return when a block becomes final if all goes well.
+
+    The first checkpoint at or after the block is justified in its epoch, and finalized in the next. The votes of the
+    first two epochs are not counted at once.
+    """
+    slots = world.consensus.traits.get_rhythm(world.node_count).epoch
+    checkpoint = max(2, -(-block.state.slot // slots))
+    return int((checkpoint + 2) * slots * world.consensus.rules.interval_us)
+
+
 PRESENTATION = Presentation(
     title="Proof of Stake",
     short="PoS",
@@ -371,6 +382,7 @@ PRESENTATION = Presentation(
         "final once two thirds of the deposits have backed it in two rounds of votes, called epochs."
     ),
     rank=3,
+    estimate_final_us=_estimate_final_us,
     clock_rule=ClockRule("Ethereum ignores a block until its slot begins"),
     wording=Wording(
         confirming="attesting", final="finalized", turn=("slot", "next"), progress=("justified", "finalized")

@@ -212,6 +212,7 @@ PRESENTATION: Final = Presentation(
     final=("by majority", "final at once"),
     role="member",
     trusts_members=True,
+    has_leader=True,
     beginning="The members are about to elect a leader.",
     seal="term and leader's signature; the majority cannot be verified",
     describe_weight=lambda record: ("term, index", f"{record.state.term}, {record.state.index}"),

@@ -258,6 +258,7 @@ PRESENTATION: Final = Presentation(
         "With fewer, payments wait instead of being undone."
     ),
     rank=2,
+    hides_failed_proposals=True,
     clock_rule=ClockRule(
         "Real validators use their own timers, and would keep going",
         simulated="validators wait for the last block's timestamp, so one fast clock can halt the chain",

@@ -18,8 +18,8 @@ from app.run.session import Session
 from app.server.classroom.ballots import StepVote
 from app.server.classroom.progress import ClassProgress
 from app.server.host import SessionHost
-from chain.consensus.mining import HashingRules
 from chain.errors import ChainroomError
+from chain.simulation.halts import is_on_demand
 from chain.simulation.simulation import Simulation
 
 
@@ -49,8 +49,7 @@ def needs_seats(run: Simulation) -> bool:
 
 def has_staged_blocks(run: Simulation) -> bool:
     """Return whether only the teacher's buttons make blocks. Students' coins would take the lesson's room in them."""
-    rules = run.world.consensus.rules
-    if not (get_lesson_name(run) and isinstance(rules, HashingRules) and rules.parameters.mining == "manual"):
+    if not (get_lesson_name(run) and is_on_demand(run.world)):
         return False
     with suppress(ChainroomError):  # the lesson may have been deleted
         return is_led_by_teacher(find_lesson_of(run))

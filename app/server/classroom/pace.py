@@ -7,11 +7,10 @@ from app.run.blocks.heads import get_canonical
 from app.run.commands.given_commands import iter_commands
 from chain.adversary.byzantine import Byzantine
 from chain.adversary.selfish_mining import SecretMiner
-from chain.consensus.difficulty import compute_work, decode_compact
 from chain.consensus.mining import HashingAgent, HashingRules
-from chain.consensus.proof_of_work import WorkState
 from chain.errors import CommandRefused
 from chain.simulation.commands import Command, MineBlock, TurnByzantine
+from chain.simulation.halts import is_on_demand
 from chain.simulation.world import World
 from chain.units import SECOND, NodeId, TimeUs
 
@@ -25,7 +24,7 @@ GHOST_WINDOW: Final = 60
 def check_pace(world: World, command: Command) -> None:
     """Refuse a participant's command if many like it would stop the mining. Raises CommandRefused."""
     rules = world.consensus.rules
-    if not isinstance(rules, HashingRules) or rules.parameters.mining == "manual":
+    if not isinstance(rules, HashingRules) or is_on_demand(world):
         return
     if isinstance(command, MineBlock) and not rules.marks_free_blocks:
         _check_free_block(world, getattr(rules.parameters, "retarget_window", GHOST_WINDOW))
@@ -89,8 +88,8 @@ def describe_stall(world: World, now_us: TimeUs) -> str:
         reasons.append(f"Withholding blocks or breaking other rules: {len(deviating)} of {total}.")
     rates = _get_hash_rates(world)
     hash_rate_per_s = sum(rates[node] for node in online)
-    if isinstance(head.state, WorkState) and hash_rate_per_s:
-        expected_us = compute_work(decode_compact(head.state.next_bits)) * SECOND // hash_rate_per_s
+    if hash_rate_per_s:
+        expected_us = world.consensus.traits.compute_next_work(head.state) * SECOND // hash_rate_per_s
         if expected_us > 2 * interval_us:
             reasons.append(f"At the present difficulty, a block takes {format_span(expected_us)} on average.")
     if not reasons:

@@ -18,7 +18,6 @@ from app.run.blocks.index import follow_branch
 from app.run.cache import per_world
 from app.server.rpc.pending import PendingBlock
 from app.server.rpc.values import AUTHORIZATION, NOT_FOUND, REFUSED, RpcError, Table, is_hash, read_bytes, read_number
-from chain.consensus.beacon_chain import BeaconState
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.addresses import compute_create_address
 from chain.contracts.ethereum_transaction import AccessList, EthereumEnvelope
@@ -158,8 +157,8 @@ class ChainReader:
             if record is not None and is_required and not self.has(record):
                 raise RpcError(f"block {where} is not canonical: a reorganisation has abandoned it")
             return record
-        if where == "safe" and isinstance(self.head.state, BeaconState):  # proof of stake only
-            return self.world.tree[self.head.state.justification.justified.block]
+        if where == "safe" and (safe := self.world.consensus.traits.get_safe(self.head.state)):
+            return self.world.tree[safe]
         if where in ("safe", "finalized"):
             return get_node_finalized(self.world, self.node, self.now_us)
         tags = {"latest": self.head.height, "pending": self.head.height, "earliest": 0}

@@ -21,7 +21,7 @@ from app.run.payments.transaction_words import (
 )
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import describe_role, get_presentation
-from app.timeline.follow.journey import Journey, Stage, estimate_final_us
+from app.timeline.follow.journey import Journey, Stage
 from app.timeline.follow.wording import get_wording
 from app.views.explorer.status import get_block_status
 from app.views.network.consensus import build_board
@@ -152,7 +152,7 @@ class Captioner:
     def _describe_confirming(self, block: BlockRecord) -> Caption:
         confirmations = self.view.confirmations
         gauges = self._read_board(self.wording.progress)
-        if (final_us := estimate_final_us(self.world, block)) is not None:
+        if (final_us := get_presentation(self.world).estimate_final_us(self.world, block)) is not None:
             wait = f"{format_span(final_us - self.at_us)} at best" if final_us > self.at_us else "overdue"
             gauges = (Gauge("final in", wait), *gauges)
         title = self.wording.confirming.capitalize()

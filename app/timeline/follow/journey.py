@@ -11,7 +11,6 @@ import numpy as np
 from app.run.payments.transaction_view import Submission, TransactionView, TransactionViews
 from app.run.reasons import Replaced
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.gasper import GasperRules
 from chain.network.propagation import Spread
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World
@@ -108,17 +107,3 @@ def find_rival(view: TransactionView) -> TransactionRecord | None:
     ending = view.ending
     rival = ending.rival if isinstance(ending, Replaced) else None
     return None if rival is None else view.observer.world.transactions.get(rival)
-
-
-def estimate_final_us(world: World, block: BlockRecord) -> int | None:
-    """Return when proof of stake finalizes a block if all goes well; None under other protocols.
-
-    The first checkpoint at or after the block is justified in its epoch, and finalized in the next. The votes of the
-    first two epochs are not counted at once.
-    """
-    rules = world.consensus.rules
-    if not isinstance(rules, GasperRules):
-        return None
-    slots = rules.constants.slots_per_epoch
-    checkpoint = max(2, -(-block.state.slot // slots))
-    return int((checkpoint + 2) * slots * rules.interval_us)

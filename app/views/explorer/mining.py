@@ -23,8 +23,7 @@ from app.run.protocols.board import Board
 from app.run.protocols.presentation import get_hash_rate, get_presentation
 from app.views.explorer.block import count_real_work
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.ghost import GhostRules, GhostSeal
-from chain.consensus.proof_of_work import ProofOfWorkRules, WorkSeal
+from chain.consensus.mining import HashingRules
 from chain.encoding import encode
 from chain.ledger.block import NONCE_BYTES, Header
 from chain.simulation.payees import find_payee, get_paid_account
@@ -76,8 +75,8 @@ _candidates = per_world(dict[tuple[int, int, int, Address], Candidate])
 
 
 def has_race(world: World) -> bool:
-    """Return whether blocks are mined, in one of the ways whose candidates can be built here."""
-    return isinstance(world.consensus.rules, ProofOfWorkRules | GhostRules)
+    """Return whether blocks are mined."""
+    return world.consensus.traits.production.is_mined
 
 
 def _get_candidate(world: World, node: int, head: BlockRecord, since_us: int, paid: Address) -> Candidate:
@@ -92,11 +91,8 @@ def _get_candidate(world: World, node: int, head: BlockRecord, since_us: int, pa
 
 def _build_candidate(world: World, node: int, head: BlockRecord, since_us: int, paid: Address) -> Candidate:
     rules = world.consensus.rules
-    if isinstance(rules, GhostRules):
-        difficulty = rules.compute_difficulty(head.state, max(since_us, head.state.time_us + 1))
-        seal = encode(GhostSeal(difficulty.to_bytes((difficulty.bit_length() + 7) // 8)))
-    else:
-        seal = encode(WorkSeal(head.state.next_bits))
+    assert isinstance(rules, HashingRules)
+    seal = rules.build_seal(head.state, since_us)
     block = world.view(NodeId(node), TimeUs(since_us)).build_block(head.hash, seal, is_empty=True, proposer=paid)
     state = rules.apply(head.state, block, ())
     presentation = get_presentation(world)

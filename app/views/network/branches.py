@@ -11,9 +11,9 @@ from app.figures.model import Part, State
 from app.figures.network import CAMPS, Branch, Link, Message, NetworkFigure, Node
 from app.run.blocks.heads import get_node_head
 from app.run.blocks.known_chain import KnownChain
+from app.run.protocols.presentation import get_presentation
 from app.views.network.map import iter_hops
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.tendermint_rules import TendermintRules
 from chain.simulation.facts import get_online_heads, is_ancestor
 from chain.simulation.world import World
 from chain.units import TimeUs
@@ -78,8 +78,8 @@ class Branches:
         for node, head in self.heads.items():
             if head.index in by_block:
                 by_block[head.index].followers.append(node)
-        has_proposals = isinstance(self.world.consensus.rules, TendermintRules)  # one that fails is no fork
-        return [camp for camp in camps if camp.followers or (len(camps) < MAX_BRANCHES and not has_proposals)]
+        shows_all = len(camps) < MAX_BRANCHES and not get_presentation(self.world).hides_failed_proposals
+        return [camp for camp in camps if camp.followers or shows_all]
 
     def expect(self, miner: int) -> Camp:
         """Add the block that a miner would find now, and return its branch."""

@@ -39,7 +39,7 @@ from app.run.protocols.presentation import describe_role, get_hash_rate, get_pow
 from app.run.session import Session
 from app.views.network.permissions import build_reading_field
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.protocol_file import find_file_name
+from chain.consensus.traits import Counted
 from chain.consensus.validators import HasKeyring
 from chain.ledger.fees import compute_effective_tip
 from chain.network.regions import REGIONS, YEARS
@@ -85,14 +85,14 @@ def build_fields(
 ) -> tuple[NamedValue, ...]:
     """Return a summary of a node. ``own`` are the user's addresses."""
     world = simulation.world
-    is_file = find_file_name(world.consensus.name) is not None
+    has_final_line = world.consensus.traits.counted is Counted.UNKNOWN
     tip = get_node_tip(world, node, at_us)
-    head = tip if is_file else get_node_head(world, node, at_us)  # a file's final block has a line of its own
+    head = tip if has_final_line else get_node_head(world, node, at_us)
     age = f"{format_span(at_us - head.published_us)} old" if head.height else "the first block"
     return (
         _build_state(world, node, at_us),
         NamedValue("head", "head", f"{name_block(world, head, at_us)} {shorten_hash(head.hash)}", "strong", note=age),
-        _build_final(world, node, at_us) if is_file else _build_hash_rate(world, node, at_us),
+        _build_final(world, node, at_us) if has_final_line else _build_hash_rate(world, node, at_us),
         *_iter_twins(world, node, at_us),
         _build_mempool(world, node, at_us, tip),
         _build_peers(simulation, node, at_us),

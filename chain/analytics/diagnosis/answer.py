@@ -12,6 +12,7 @@ from chain.consensus.gasper import GasperRules
 from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.consensus.tendermint_rules import TendermintRules
 from chain.errors import InvalidInput
+from chain.simulation.halts import is_on_demand
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import TimeUs
@@ -94,7 +95,7 @@ def diagnose(simulation: Simulation, node: int | None = None, at_us: int | None 
     if type(rules) not in _PROTOCOLS:
         sentence = "The diagnosis covers only proof of work, proof of stake and Tendermint."
         return Diagnosis(NOT_COVERED, None, (), sentence, node)
-    if isinstance(rules, ProofOfWorkRules) and rules.parameters.mining == "manual":
+    if is_on_demand(world):
         return Diagnosis(OUTSIDE, None, (), "There is no diagnosis, because blocks are mined only on request.", node)
     if time_us < MIN_SPAN * rules.interval_us:
         sentence = f"It is too early for a diagnosis, which needs {MIN_SPAN} block intervals."

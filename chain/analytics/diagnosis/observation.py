@@ -15,9 +15,6 @@ from itertools import islice
 from typing import Final, NamedTuple
 
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.gasper import GasperRules, Seal
-from chain.consensus.tendermint_rules import TendermintRules, TendermintSeal
-from chain.encoding import decode
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import SignedTransaction
 from chain.node.view import NodeView
@@ -129,7 +126,7 @@ def observe(world: World, node: int, at_us: TimeUs) -> Observation:
                 gas_limit=header.gas_limit,
                 base_fee_per_gas=header.base_fee_per_gas,
                 reversed_payments=_count_reversed(record, included) if is_replaced else 0,
-                convictions=_count_convictions(world, record),
+                convictions=len(world.consensus.traits.list_convicted(record)),
             )
         )
     return Observation(
@@ -151,16 +148,6 @@ def _count_rejected(world: World, node: int, start_us: int, end_us: TimeUs) -> i
         if record.block.header.gas_used > world.tables.get_limit(node, record.height):
             count += any(start_us < time_us <= end_us for time_us in record.known_us[neighbours].tolist())
     return count
-
-
-def _count_convictions(world: World, record: BlockRecord) -> int:
-    rules = world.consensus.rules
-    if isinstance(rules, TendermintRules):
-        return len(decode(TendermintSeal, record.block.header.consensus).evidence)
-    if isinstance(rules, GasperRules):
-        seal = decode(Seal, record.block.header.consensus)
-        return len(seal.slashed_votes) + len(seal.slashed_proposals)
-    return 0
 
 
 def _get_slot(signed: SignedTransaction) -> _Slot:

@@ -8,7 +8,6 @@ from chain.consensus.base import Finality
 from chain.consensus.beacon_chain import BeaconState
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedState
-from chain.consensus.protocol_file import find_file_name
 from chain.lab.chaos.finality import FinalityChecker, find_conflict, promises_finality
 from chain.lab.chaos.violation import name_block
 from chain.simulation import commands as c
@@ -55,9 +54,9 @@ def describe_standstill(world: World, since_us: int) -> str:
 
 
 def explain_idleness(world: World, since_us: int) -> str:
-    """Return a hint to append if a user's protocol may have been resting since a time for lack of payments."""
+    """Return a hint to append if a protocol may have been resting since a time for lack of payments."""
     is_resting = world.tree.records[-1].published_us <= (since_us + world.now_us) // 2
-    if not find_file_name(world.consensus.name) or not is_resting:
+    if not world.consensus.traits.may_idle or not is_resting:
         return ""
     if not is_idle(world, world.get_canonical(), world.now_us):
         return ""

@@ -128,7 +128,7 @@ class Chain:
         seal = encode(GhostSeal(difficulty.to_bytes(4).lstrip(b"\0"), uncles))
         rewards = self.rules.compute_rewards(parent.state, miner, seal, 50 * COIN)
         block = self.ledger.build_block(parent.hash, miner, time_us, (), seal, rewards)
-        return self.rules.seal(block, difficulty)
+        return self.rules.seal(block)
 
     def check(self, parent: BlockRecord, block: Block) -> None:
         self.rules.check(parent.state, block)

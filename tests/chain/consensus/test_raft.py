@@ -51,7 +51,7 @@ class Desk:
 
     def __post_init__(self) -> None:
         self.keyring = build_keyring(CONTEXT, [NodeId(node) for node in range(6)], [1, 1, 1, 1, 1, 0])
-        self.rules = RaftRules(self.keyring, 5 * SECOND, self.rules_version)
+        self.rules = RaftRules(self.keyring, 5 * SECOND, 3 * SECOND, self.rules_version)
         self.ledger = Ledger(LedgerParameters(), {})
         self.tree = BlockTree()
         genesis = self.ledger.genesis

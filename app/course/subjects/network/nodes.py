@@ -19,9 +19,9 @@ from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.model import COMMIT, Control, Pick
 from app.figures.network import Link, NetworkFigure, Node
 from app.run.actions.language import parse_timed
+from app.run.protocols.presentation import get_presentation
 from app.views.network.branches import MAX_NODES, Branches, number_node
 from chain.consensus.base import Finality
-from chain.consensus.raft_rules import RaftRules
 from chain.errors import ChainroomError, InvalidInput
 from chain.simulation.facts import get_online_heads
 from chain.simulation.fault_kinds import Collude, Lag
@@ -182,7 +182,7 @@ def _find_focus(field: NodeInput | None, picks: Sequence[Pick]) -> str:
 def _list_roles(probe: Probe, branches: Branches) -> list[tuple[int, str]]:
     """Return the nodes that have a role, each with its tag."""
     roles: list[tuple[int, str]] = []
-    if isinstance(probe.world.consensus.rules, RaftRules) and probe.head.origin in branches.heads:
+    if get_presentation(probe.world).has_leader and probe.head.origin in branches.heads:
         roles.append((probe.head.origin, "leader"))
     roles += [(node, "late") for node in _list_struck(probe, Lag)]
     roles += [(node, "liar") for node in _list_struck(probe, Collude)]

@@ -6,7 +6,7 @@ from msgspec.structs import replace
 
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.ghost import GhostSeal, Uncle, describe_uncle
-from chain.consensus.mining import decode_seal, is_free
+from chain.consensus.mining import decode_seal, grind_nonce, is_free
 from chain.consensus.proof_of_work import WorkSeal
 from chain.encoding import encode
 from chain.lab.chaos.audits.base import Audit, Forgeries, Payments, check_final_height, expect, require
@@ -102,8 +102,8 @@ class GhostAudit(Audit):
                 require(False, f"n{view.node:02d} passes over the heavier subtree of {name_block(block)}")
 
     def iter_forgeries(self, parent: BlockRecord, block: BlockRecord) -> Forgeries:
-        difficulty = block.state.difficulty
-        yield from _iter_without_work(block, self.rules.get_ground_target(difficulty))
+        target = self.rules.get_ground_target(block.state.difficulty)
+        yield from _iter_without_work(block, target)
         seal = decode_seal(GhostSeal, block.block.header.consensus)
         seals = {"too low a difficulty": replace(seal, difficulty=b"\1")}
         if parent.height:
@@ -114,7 +114,7 @@ class GhostAudit(Audit):
             seals["the same uncle twice"] = replace(seal, uncles=(stale[0], stale[0]))
             seals["three uncles"] = replace(seal, uncles=tuple(stale))
         for flaw, forged in seals.items():
-            yield flaw, self.rules.seal(_reseal(block, forged), difficulty)
+            yield flaw, grind_nonce(_reseal(block, forged), target)
 
 
 def _expand(bits: int) -> int:

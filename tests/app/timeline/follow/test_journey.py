@@ -6,10 +6,11 @@ import pytest
 
 from app.run.address_holders import Holders
 from app.run.payments.transaction_view import find_submission
+from app.run.protocols.presentation import get_presentation
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
 from app.timeline.follow.captions import Captioner
-from app.timeline.follow.journey import Stage, build_journey, estimate_final_us
+from app.timeline.follow.journey import Stage, build_journey
 from app.timeline.follow.pacing import Pacer
 from app.timeline.follow.pictures import build_chain
 from app.timeline.follow.wording import get_wording
@@ -57,7 +58,7 @@ def test_every_stage_can_be_watched_and_is_named_in_the_protocol_s_terms(protoco
     assert all(frames[stage] * FRAME_S >= 1 for stage in Stage if stage is not Stage.FINAL), frames
     assert session.speed == 10, "the user's speed is back"
     assert journey.block is not None
-    if (final_us := estimate_final_us(world, journey.block)) is not None:
+    if (final_us := get_presentation(world).estimate_final_us(world, journey.block)) is not None:
         assert 0 <= journey.starts_us[Stage.FINAL] - final_us <= world.consensus.rules.interval_us
     wording = get_wording(world)
     assert captions[Stage.BLOCK].title.lower().startswith(wording.made)
