@@ -4,14 +4,13 @@ To add one, write a module and register it here.
 """
 
 from collections.abc import Callable
-from types import UnionType
 from typing import Any, Final
 
 from chain.adversary.boycotting import Boycotting
 from chain.adversary.byzantine import Byzantine, Censoring, Forging, Silent, Withholding
 from chain.adversary.equivocating import Equivocating
 from chain.adversary.sanctioning import BoycottingAccounts, CensoringAccounts
-from chain.adversary.selfish_mining import Selfish
+from chain.adversary.selfish_mining import SecretMiner, Selfish
 from chain.consensus.base import Agent, Rules
 from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.gasper import GasperRules
@@ -39,32 +38,26 @@ WITH_LIST: Final[dict[str, Callable[[Agent, frozenset[bytes]], Byzantine]]] = {
     Censoring.name: CensoringAccounts,
 }
 """The behaviours that can be limited to a list of accounts."""
-_ONLY_UNDER: Final[dict[str, tuple[type | UnionType, str]]] = {
-    "old-keys": (DelegatedRules | TendermintRules, _NO_OLD_KEYS),
-    "second-history": (DelegatedRules, _NO_OLD_KEYS),
-    "long-range": (TendermintRules, "the long-range attack on a newcomer is simulated for Tendermint"),
-    "collude": (
-        TendermintRules | RaftRules | GasperRules | DelegatedRules,
-        "collusion is simulated for Tendermint, Raft, proof of stake and delegated proof of stake",
-    ),
-    "double-spend": (ProofOfWorkRules, _NO_SECRET_BRANCH),
-    Selfish.name: (ProofOfWorkRules, _NO_SECRET_BRANCH),
-    Boycotting.name: (
-        ProofOfWorkRules | DelegatedRules,
-        "ignoring the blocks of others is simulated for proof of work and delegated proof of stake",
-    ),
-}
-"""The attacks that are written for certain rules, each with its refusal under all others."""
 
 
 def get_refusal(rules: Rules[Any], behaviour: str) -> str:
     """Return why a behaviour or attack is impossible under a protocol, or an empty string if it is possible."""
-    if behaviour == Equivocating.name and isinstance(rules, HashingRules):
+    kind = BEHAVIOURS.get(behaviour, SecretMiner if behaviour == "double-spend" else Byzantine)
+    if issubclass(kind, Equivocating) and isinstance(rules, HashingRules):
         return "a miner signs nothing: two blocks at once are twice the work"
-    kinds, refusal = _ONLY_UNDER.get(behaviour, (Rules, ""))
-    if not isinstance(rules, kinds):
-        return refusal
-    if isinstance(rules, RaftRules) and behaviour not in ("honest", "collude", Silent.name):
+    if behaviour == "old-keys" and not isinstance(rules, DelegatedRules | TendermintRules):
+        return _NO_OLD_KEYS
+    if behaviour == "second-history" and not isinstance(rules, DelegatedRules):
+        return _NO_OLD_KEYS
+    if behaviour == "long-range" and not isinstance(rules, TendermintRules):
+        return "the long-range attack on a newcomer is simulated for Tendermint"
+    if behaviour == "collude" and not isinstance(rules, TendermintRules | RaftRules | GasperRules | DelegatedRules):
+        return "collusion is simulated for Tendermint, Raft, proof of stake and delegated proof of stake"
+    if issubclass(kind, SecretMiner) and not isinstance(rules, ProofOfWorkRules):
+        return _NO_SECRET_BRANCH
+    if kind is Boycotting and not isinstance(rules, ProofOfWorkRules | DelegatedRules):
+        return "ignoring the blocks of others is simulated for proof of work and delegated proof of stake"
+    if isinstance(rules, RaftRules) and behaviour not in ("honest", "collude") and not issubclass(kind, Silent):
         return _NO_TRAITORS
     return ""
 
