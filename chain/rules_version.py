@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import tomli
 
-RULES_VERSION: Final = 8
+RULES_VERSION: Final = 9
 """The version of new runs."""
 OLDEST_RULES_VERSION: Final = 2
 """The oldest version that this release supports."""

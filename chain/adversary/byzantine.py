@@ -227,14 +227,18 @@ class WrongClock(Byzantine):
     name = "clock-skew"
     summary = "has a wrong clock"
 
-    def __init__(self, honest: Agent, ahead_us: int) -> None:
+    def __init__(self, honest: Agent, ahead_us: int, *, keeps_delays: bool = False) -> None:
         super().__init__(honest)
         self.ahead_us = ahead_us
+        self.keeps_delays = keeps_delays
+        """Whether its timers run on while the clock is before the start of the run, and therefore reads zero."""
 
     def act(self, view: LocalView, handle: Handler) -> Effects:
         # Runs of rules version 4 depend on this being a generator: see `leave_stray` in chain/simulation/apply.py.
-        for effect in list(handle(self.honest, cast(LocalView, OtherView(view, max(0, view.now_us + self.ahead_us))))):
+        read_us = max(0, view.now_us + self.ahead_us)
+        ahead_us = read_us - view.now_us if self.keeps_delays else self.ahead_us
+        for effect in list(handle(self.honest, cast(LocalView, OtherView(view, read_us)))):
             if isinstance(effect, SetTimer):
-                yield replace(effect, at_us=TimeUs(max(view.now_us, effect.at_us - self.ahead_us)))
+                yield replace(effect, at_us=TimeUs(max(view.now_us, effect.at_us - ahead_us)))
             else:
                 yield effect

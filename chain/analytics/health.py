@@ -15,12 +15,11 @@ from chain.consensus.block_tree import BlockRecord
 from chain.consensus.traits import MIN_DELAY_US
 from chain.consensus.validators import Holdings
 from chain.simulation.facts import is_never_final
-from chain.simulation.fault_base import read_span
-from chain.simulation.fault_kinds import ClockSkew
 from chain.simulation.halts import compute_sync_delay_us, is_on_demand, sum_synced_power
 from chain.simulation.pauses import count_intervals_to_finality
 from chain.simulation.safety import list_conflicting_finals
 from chain.simulation.world import World
+from chain.simulation.wrong_clocks import compute_timestamp_skew_us
 from chain.units import SECOND
 
 MIN_BLOCKS: Final = 30
@@ -91,14 +90,8 @@ def measure_late_blocks(view: BlockWindow) -> float:
 
 
 def _find_built_us(world: World, record: BlockRecord) -> int:
-    """Return when a block was made: its timestamp, corrected for its producer's clock."""
-    skew_us = sum(
-        read_span(fault.command.by)
-        for fault in world.faults
-        if isinstance(fault.command, ClockSkew)
-        and record.origin in fault.nodes
-        and fault.since_us <= record.published_us < fault.until_us
-    )
+    """Return when a block was made: its timestamp, corrected for a slow clock."""
+    skew_us = compute_timestamp_skew_us(world, record)
     return min(record.published_us, record.block.header.time_us - min(0, skew_us))
 
 

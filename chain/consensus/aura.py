@@ -12,8 +12,8 @@ Against Proof-of-Authority" (NDSS 2020).
 Source: OpenEthereum, crates/ethcore/src/engines/authority_round: ``calculate_score``, ``step_proposer``,
 ``verify_block_family``, ``verify_external`` (mod.rs), ``RollingFinality`` (finality.rs).
 Simplifications: The set of signers is fixed, without a contract to report or change them. There are no empty-step
-messages. The step is checked against the header's time rather than the local clock. A node follows the highest score
-even if that reverts a final block, where OpenEthereum would stay on its branch and split permanently.
+messages. A block of a later step waits for the local clock, where OpenEthereum refuses it. A node follows the highest
+score even if that reverts a final block, where OpenEthereum would stay on its branch and split permanently.
 """
 
 from collections.abc import Iterable, Iterator
@@ -83,6 +83,7 @@ class AuraRules(Rules[AuraState], Traits):
     may_idle = False
     counts_energy = True
     loses_absent_turns = True
+    clock_tolerance_us = 0
 
     def __init__(self, keyring: Keyring, interval_us: int, is_two_thirds: bool) -> None:
         self.keyring = keyring

@@ -186,6 +186,12 @@ class LocalView(Protocol):
     def get_known_us(self, record: BlockRecord) -> int:
         """Return when this node had a block and its ancestors; NEVER if it does not yet."""
 
+    def get_true_us(self) -> TimeUs:
+        """Return the time, even if this node's clock is wrong. Only for housekeeping, since no real node knows it."""
+
+    def get_made_us(self, record: BlockRecord) -> int:
+        """Return when a block was made, for timers. Unlike its timestamp, no wrong clock moves it."""
+
     def iter_known(self, since: BlockRecord) -> Iterator[BlockRecord]:
         """Yield the known blocks published after a block, oldest first, so parents come before children."""
 
@@ -386,6 +392,9 @@ class GlobalView(Protocol):
     seed: int
     now_us: TimeUs
     tree: BlockTree
+
+    def get_skews_us(self, nodes: Nodes) -> Times | int:
+        """Return how far the clocks of some nodes are ahead."""
 
     def get_online(self) -> Nodes:
         """Return the indices of the nodes that are online."""

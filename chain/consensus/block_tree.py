@@ -1,8 +1,9 @@
 """All valid blocks of a run, with the time at which each node knew them.
 
 Node ``n`` knows block ``b`` at time ``t`` if ``known_us[b][n] <= t``. A block is known only once its parent is, so
-``known_us`` is the elementwise maximum of the block's arrival and its parent's ``known_us``. Heads at any time, past or
-present, are queries over this table. Blocks are in order of publication, genesis first.
+``known_us`` is the elementwise maximum of the block's arrival and its parent's ``known_us``, and later still if it has
+to wait for the node's clock. Heads at any time, past or present, are queries over this table. Blocks are in order of
+publication, genesis first.
 """
 
 from bisect import bisect_right, insort
@@ -47,7 +48,7 @@ class BlockRecord:
     arrival_us: Times
     """When each node received the block itself."""
     known_us: Times
-    """When each node had the block and all its ancestors."""
+    """When each node took the block up: it had the block and all its ancestors, and its clock admitted them."""
     final_us: Times | None = None
     """When each node's agent finalized the block, NEVER if it has not; None if no agent has."""
     lead: int = 0
@@ -120,11 +121,23 @@ class BlockTree:
         self._best: list[BlockRecord] = []  # heaviest among the first i+1, earliest published on ties
 
     def add(
-        self, block: Block, state: Any, weight: int, origin: NodeId, published_us: TimeUs, arrival_us: Times
+        self,
+        block: Block,
+        state: Any,
+        weight: int,
+        origin: NodeId,
+        published_us: TimeUs,
+        arrival_us: Times,
+        due_us: Times | None = None,
     ) -> BlockRecord:
-        """Append a block and return its record. Its parent must be present, except for genesis."""
+        """Append a block and return its record. Its parent must be present, except for genesis.
+
+        ``due_us`` is when each node's clock admits it.
+        """
         parent = self.records[self._index[block.header.parent]] if self.records else None
         known_us = arrival_us if parent is None else np.maximum(arrival_us, parent.known_us)
+        if due_us is not None:
+            known_us = np.maximum(known_us, due_us)
         if known_us.tobytes() == arrival_us.tobytes():  # faster than comparing arrays
             known_us = arrival_us  # one array for both
         height = block.header.height
@@ -187,6 +200,17 @@ class BlockTree:
     def get_best(self, at_us: TimeUs) -> BlockRecord:
         """Return the heaviest block published by a time, the earliest on ties, even if few nodes know it."""
         return self._best[max(0, self.count_published(at_us) - 1)]
+
+    def find_best(self, at_us: TimeUs, counts: Callable[[BlockRecord], bool]) -> BlockRecord:
+        """Return the same among the blocks that count."""
+        chosen = self.records[0]
+        for index in range(self.count_published(at_us) - 1, 0, -1):
+            if self._best[index].weight < chosen.weight:
+                break
+            record = self.records[index]
+            if record.weight >= chosen.weight and counts(record):
+                chosen = record
+        return chosen
 
     def get_head(self, node: NodeId, at_us: TimeUs) -> BlockRecord:
         """Return the heaviest block a node knew. Ties go to the one received first, then to the smaller hash."""
@@ -280,12 +304,13 @@ class BlockTree:
             other = other.parent
         return one
 
-    def update_known(self, first: int) -> None:
-        """Recompute ``known_us`` from an index on, after future arrivals have changed."""
+    def update_known(self, first: int, compute_due: Callable[[BlockRecord], Times] | None = None) -> None:
+        """Recompute ``known_us`` from an index on, after future arrivals or the nodes' clocks have changed."""
         self._times = self._times.copy()  # checkpoints use the previous list
         for record in self.records[first:]:
             parent = record.parent
-            record.known_us = record.arrival_us if parent is None else np.maximum(record.arrival_us, parent.known_us)
+            known_us = record.arrival_us if parent is None else np.maximum(record.arrival_us, parent.known_us)
+            record.known_us = known_us if compute_due is None else np.maximum(known_us, compute_due(record))
             self._times[record.index] = record.arrival_us, record.known_us
 
     def iter_head_changes(self, node: NodeId, start: int, stop: int) -> Iterator[tuple[int, BlockRecord, BlockRecord]]:

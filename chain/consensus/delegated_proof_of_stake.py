@@ -60,6 +60,8 @@ SEAL_DOMAIN: Final = "dpos-seal"
 MAX_TRACKED: Final = 1024
 """Maximum number of blocks whose confirmations are tracked (EOSIO, maximum_tracked_dpos_confirmations)."""
 IRREVERSIBLE_PERCENT: Final = 70
+CLOCK_TOLERANCES_US: Final = {"eos": 7 * SECOND, "bitshares": 5 * SECOND // 2}
+"""How far ahead a block may be (EOSIO, producer_plugin.cpp; BitShares, application.cpp)."""
 _SLOT: Final = "slot"
 
 
@@ -213,6 +215,7 @@ class DelegatedRules(Rules[DelegatedState], Traits):
         self.is_eos = parameters.irreversible == "eos"
         self.finality = Finality.INSTANT if self.is_eos else Finality.DEPTH
         self.counted = Counted.VOTES if self.is_eos else Counted.SIGNERS
+        self.clock_tolerance_us = CLOCK_TOLERANCES_US[parameters.irreversible]
         self.timeout_us = parameters.repetitions * parameters.interval
         self.electorate = electorate
         self.candidates = {validator.account: validator.index for validator in keyring.validators}

@@ -83,6 +83,7 @@ class GasperRules(Rules[BeaconState], Traits):
     counts_energy = True
     loses_absent_turns = True
     slashes = True
+    clock_tolerance_us = 0  # on_block puts a block off until its slot
 
     def __init__(
         self, constants: StakeConstants, keyring: Keyring, mix: bytes, interval_us: int, due_us: int, boost: int

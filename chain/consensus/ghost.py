@@ -131,6 +131,7 @@ class GhostRules(HashingRules[GhostState]):
 
     parameters: GhostParameters
     pays_uncles = True
+    clock_tolerance_us = 15 * SECOND  # go-ethereum, allowedFutureBlockTimeSeconds
 
     def __init__(self, parameters: GhostParameters, hash_rate_per_s: int, rules_version: int = RULES_VERSION) -> None:
         super().__init__(parameters)

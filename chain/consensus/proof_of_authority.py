@@ -222,6 +222,7 @@ class CliqueRules(Rules[CliqueState], Traits):
     may_idle = False
     counts_energy = True
     offers_reserves = True
+    clock_tolerance_us = 0  # go-ethereum, ErrFutureBlock
 
     def __init__(
         self,

@@ -187,8 +187,13 @@ class GasperValidator(RunningAgent):
         if not is_chosen or state.registry.validators[self.index].is_slashed:
             return ()
         self._proposed_slot = slot
-        old = tuple(get_vote_topic(epoch) for epoch in range(state.epoch - KEPT_EPOCHS - 2, state.epoch - KEPT_EPOCHS))
-        return [Publish(self.build_proposal(view, head, state, slot)), Forget(old)]
+        return [Publish(self.build_proposal(view, head, state, slot)), self._forget_old_votes(view, state.epoch)]
+
+    def _forget_old_votes(self, view: LocalView, epoch: int) -> Forget:
+        rules = self.rules
+        if rules.constants.rules_version >= 9:  # all nodes lose these votes, so no fast clock may choose them
+            epoch = min(epoch, rules.get_epoch(rules.get_slot(view.get_true_us())))
+        return Forget(tuple(map(get_vote_topic, range(epoch - KEPT_EPOCHS - 2, epoch - KEPT_EPOCHS))))
 
     def build_proposal(self, view: LocalView, head: BlockRecord, state: BeaconState, slot: int) -> Block:
         """Return a signed block on ``head`` with all pending votes, evidence and exits.

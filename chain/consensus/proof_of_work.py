@@ -42,6 +42,8 @@ from chain.ledger.context import StakeChange
 from chain.rules_version import RULES_VERSION
 from chain.units import SECOND, Span, TimeUs
 
+TOLERATED_INTERVALS: Final = 12
+"""How far ahead a timestamp may be: Bitcoin's two hours (``MAX_FUTURE_BLOCK_TIME``), at its ten minutes per block."""
 _MINE: Final = "mine"
 
 
@@ -107,6 +109,7 @@ class ProofOfWorkRules(HashingRules[WorkState]):
         self, parameters: ProofOfWorkParameters, hash_rate_per_s: int, rules_version: int = RULES_VERSION
     ) -> None:
         super().__init__(parameters)
+        self.clock_tolerance_us = TOLERATED_INTERVALS * parameters.interval
         is_adjusted = parameters.retarget_window > 0 and parameters.mining == "automatic"
         self.marks_free_blocks = is_adjusted and rules_version >= 5
         hashes = max(1, hash_rate_per_s * parameters.interval // SECOND)

@@ -99,6 +99,7 @@ class RaftRules(Rules[RaftState], Traits):
     counted = Counted.VOTES
     may_idle = False
     counts_energy = True
+    counts_ticks = True
 
     def __init__(self, keyring: Keyring, interval_us: int, timeout_us: int, rules_version: int = RULES_VERSION) -> None:
         self.keyring = keyring

@@ -58,7 +58,8 @@ class SigningTurns(Ensemble):
 
     def _compute_turns(self, stage: GlobalView, block: BlockRecord, nodes: Nodes, waits: Times) -> Times:
         """Return when each node would sign; NEVER if it already knows a better block."""
-        turns: Times = np.maximum(block.known_us[nodes], block.state.time_us + self.interval_us) + waits
+        due_us = block.state.time_us + self.interval_us - stage.get_skews_us(nodes)
+        turns: Times = np.maximum(block.known_us[nodes], due_us) + waits
         best = stage.tree.get_best(stage.now_us)
         if best.weight > block.weight:
             turns[best.known_us[nodes] <= stage.now_us] = NEVER

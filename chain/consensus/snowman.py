@@ -127,6 +127,7 @@ class SnowmanRules(Rules[SnowmanState], Traits):
     may_idle = False
     counts_energy = True
     has_overlapping_quorums = False
+    clock_tolerance_us = 10 * SECOND  # proposervm, maxSkew
 
     def __init__(self, parameters: SnowmanParameters, keyring: Keyring, seed: int) -> None:
         self.parameters = parameters

@@ -13,7 +13,7 @@ carries its block. See chain/consensus/tendermint_rules.py for messages, evidenc
 Source: Buchman, Kwon & Milosevic, "The latest gossip on BFT consensus", arXiv:1807.04938v3, Algorithm 1. Timeouts and
 the start of a height follow CometBFT (``config.go``).
 
-Simplifications. Height h starts ``interval`` after the time of block h − 1, while in CometBFT each node waits from its
+Simplifications. Height h starts ``interval`` after block h − 1 was made, while in CometBFT each node waits from its
 own decision. A node that is ``KEPT_HEIGHTS`` or more behind asks a proposer for the newest commit, which also decides
 the block's ancestors. It never abandons a block that it has decided. A restarted node keeps its whole state, as if
 restored from a write-ahead log. The first node that decides a height drops old messages for all.
@@ -116,7 +116,7 @@ class TendermintAgent(RunningAgent):
         self.locked_round = NO_ROUND  # lines 6, 7 and 52
         self.valid_value = NIL
         self.valid_round = NO_ROUND  # lines 8, 9 and 52
-        self.begin_us = decided.block.header.time_us + self.parameters.interval
+        self.begin_us = view.get_made_us(decided) + self.parameters.interval
         return self._resume(view) if self.begin_us > view.now_us else self._start_round(view, 0)  # lines 10 and 54
 
     def _start_round(self, view: LocalView, round_: int) -> list[Effect]:

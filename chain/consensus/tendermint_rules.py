@@ -12,14 +12,16 @@ validators, next validators); Cosmos SDK x/staking (power is stake in whole coin
 Simplifications. A convicted validator is excluded permanently, but its stake is not burned and can be withdrawn.
 """
 
+from bisect import bisect_left
 from collections.abc import Iterable
+from itertools import accumulate
 from typing import Annotated, Any
 
 import msgspec
 from msgspec import Meta
 
 from chain.consensus.base import Envelope, Finality, LocalView, Rules, Timed
-from chain.consensus.block_tree import BlockRecord
+from chain.consensus.block_tree import BlockRecord, Times
 from chain.consensus.proposer_priority import Seats, build_seats, elect, update_seats
 from chain.consensus.quorums import Quorum, compute_max_faulty, compute_quorum
 from chain.consensus.stake_book import StakeBook, apply_deposit, apply_exit, drop_due
@@ -54,7 +56,7 @@ class TendermintParameters(Timed, frozen=True, forbid_unknown_fields=True):
     spans = ("interval", "timeout_propose", "timeout_prevote", "timeout_precommit", "timeout_delta")
     protocol: str = "tendermint"
     interval: Span = Span(5 * SECOND)
-    """Minimum time from a block's timestamp to the next proposal."""
+    """Minimum time from the making of a block to the next proposal."""
     timeout_propose: Span = Span(3 * SECOND)
     """How long a validator waits for the proposal of round 0 before it votes for none."""
     timeout_prevote: Span = Span(1 * SECOND)
@@ -131,6 +133,7 @@ class TendermintRules(Rules[TendermintState], Traits):
     may_idle = False
     counts_energy = True
     loses_absent_turns = True
+    counts_ticks = True
 
     def __init__(self, parameters: TendermintParameters, keyring: Keyring, book: StakeBook) -> None:
         """``book`` holds the stakes at genesis."""
@@ -267,6 +270,14 @@ class TendermintRules(Rules[TendermintState], Traits):
 
     def get_quorum(self, total: int) -> Quorum:
         return Quorum(compute_quorum(total), is_needed_for_blocks=True)
+
+    def find_timestamp_skew_us(self, state: TendermintState, node: int, skews_us: Times) -> int:
+        """Return the median of the validators' clocks, by voting power (CometBFT's BFT Time)."""
+        validators = self.keyring.validators
+        clocks = sorted((int(skews_us[validator.node]), state.powers[validator.index]) for validator in validators)
+        totals = list(accumulate(power for _, power in clocks))
+        median_us, _ = clocks[bisect_left(totals, (totals[-1] + 1) // 2)]
+        return median_us
 
     def list_convicted(self, record: BlockRecord) -> list[int]:
         return [piece.one.validator for piece in decode(TendermintSeal, record.block.header.consensus).evidence]

@@ -1,4 +1,4 @@
-"""What a protocol says about itself, so that reports and screens needn't know which one it is.
+"""What a protocol says about itself, so that the engine, reports and screens needn't know which one it is.
 
 The defaults claim nothing, and suit any protocol. Rules that can say more also derive from ``Traits``. These names are
 kept out of ``Rules``, where they could collide with those in a user's file. Read them through ``Setup.traits``.
@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable
 from enum import Enum, auto
 from typing import Any, Final, NamedTuple
 
-from chain.consensus.block_tree import BlockRecord
+from chain.consensus.block_tree import BlockRecord, Times
 from chain.units import SECOND, Address, Hash
 
 MIN_DELAY_US: Final = 2 * SECOND
@@ -81,6 +81,14 @@ class Traits:
     """Whether a conviction burns stake."""
     pays_uncles = False
     """Whether a block that has lost a fork can be rewarded."""
+    clock_tolerance_us: int | None = None
+    """How far ahead of its own clock a node takes up a block. Later blocks wait; with None, none does."""
+    counts_ticks = False
+    """Whether its agents only measure durations, so that a wrong clock shows in nothing but timestamps."""
+
+    def find_timestamp_skew_us(self, state: Any, node: int, skews_us: Times) -> int:
+        """Return how far ahead the timestamp of a node's block after a state is, given how far each clock is."""
+        return int(skews_us[node])
 
     def get_rhythm(self, holders: int) -> Rhythm:
         """Return the pace of finality, given the number of validators or producers."""

@@ -21,6 +21,7 @@ from chain.ledger.state import State
 from chain.ledger.transaction import SignedTransaction
 from chain.ledger.transaction_validation import check_unlocked
 from chain.network.network import Network
+from chain.node.clocks import Clocks
 from chain.node.mempool import NodeMempool, check_admissible, check_replacement, compute_mempool
 from chain.node.message_records import MessageRecord
 from chain.node.messages import MessageTable
@@ -80,6 +81,8 @@ class Tables:
     """By node and time of the find, because a secret block is built later. Copies of the run share it."""
     payees: tuple[Payee, ...] = ()
     """What ``set-payee`` has done to ``proposers``, oldest first."""
+    clocks: Clocks | None = None
+    """None until a clock has been wrong, and before rules version 9."""
 
     def set_proposer(self, node: int, address: Address) -> None:
         """Change a node's account for block rewards."""
@@ -143,8 +146,10 @@ class NodeView:
         return self._tables.tree.get(block)
 
     def get_true_us(self) -> TimeUs:
-        """Return the time, even through a view with a wrong clock. For the same checks."""
         return self.now_us
+
+    def get_made_us(self, record: BlockRecord) -> int:
+        return record.block.header.time_us if self._tables.clocks is None else record.published_us
 
     def get_known_us(self, record: BlockRecord) -> int:
         return record.known_us.item(self.node)
@@ -222,11 +227,19 @@ class NodeView:
             pending = tuple(signed for signed in pending if signed.id in template.transactions)
             proposer = proposer or template.owner
         proposer = proposer or tables.proposers[self.node]
-        time_us = max(self.now_us, record.block.header.time_us + 1) + later_us
+        time_us = self._compute_timestamp_us(record, later_us)
         parameters = tables.ledger.parameters
         rewards = tables.rules.pay_rewards(record.state, proposer, consensus, record.height + 1, parameters)
         limit = tables.get_limit(self.node, record.height + 1)
         return tables.ledger.build_block(parent, proposer, time_us, pending, consensus, rewards, limit)
+
+    def _compute_timestamp_us(self, parent: BlockRecord, later_us: int) -> int:
+        least_us = parent.block.header.time_us + 1
+        clocks = self._tables.clocks
+        if clocks is None:
+            return max(self.now_us, least_us) + later_us
+        read_us = max(clocks.compute_timestamp_us(parent, self.node, self.now_us), least_us)
+        return max(read_us + later_us, least_us)  # a block that an attacker dates back must still follow its parent
 
     def may_propose(self) -> bool:
         """Return whether permissions allow this node to propose the block after its head."""
@@ -300,7 +313,10 @@ class NodeView:
 
 
 class ObserverView(NodeView):
-    """The view of an omniscient observer, who knows everything as soon as it is published."""
+    """The view of an omniscient observer, who knows everything as soon as it is published.
+
+    Like the nodes, it lets a block from the future wait.
+    """
 
     __slots__ = ()
 
@@ -308,10 +324,14 @@ class ObserverView(NodeView):
         super().__init__(tables, NodeId(-1), now_us)
 
     def heaviest(self) -> BlockRecord:
-        return self._tables.tree.get_best(self.now_us)
+        tree = self._tables.tree
+        if self._tables.clocks is None:
+            return tree.get_best(self.now_us)
+        return tree.find_best(self.now_us, lambda record: self.get_known_us(record) <= self.now_us)
 
     def get_known_us(self, record: BlockRecord) -> int:
-        return record.published_us
+        clocks = self._tables.clocks
+        return record.published_us if clocks is None else clocks.compute_observed_us(record)
 
     def latest_final(self) -> BlockRecord:
         return self._tables.tree.get_first_final(self.now_us)
@@ -346,6 +366,11 @@ class WorldView:
     tree: BlockTree
     network: Network
     access: Access
+    clocks: Clocks | None
+
+    def get_skews_us(self, nodes: Nodes) -> Times | int:
+        """Return how far the clocks of some nodes are ahead."""
+        return 0 if self.clocks is None else self.clocks.skews_us[nodes]
 
     def get_online(self) -> Nodes:
         """Return the indices of the online nodes with permission to read."""

@@ -16,7 +16,7 @@ from chain.adversary.byzantine import WrongClock
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.network.placement import BRIDGE, HALVES
 from chain.randomness import draw_below, draw_exponential
-from chain.simulation.agent_changes import refresh_agent
+from chain.simulation.agent_changes import refresh_agent, shift_clocks
 from chain.simulation.collusion_attack import end_collusion, share_keys, split_honest_nodes
 from chain.simulation.event_queue import LANE_SCENARIO
 from chain.simulation.fault_base import (
@@ -302,7 +302,7 @@ class ClockSkew(LocalFault, frozen=True):
     HAS_SIGNED_SPANS = True
 
     def begin(self, world: World, fault: ActiveFault) -> None:
-        _add_skew(world, fault, read_span(self.by))
+        shift_clocks(world, fault.nodes, read_span(self.by))
         agents = world.consensus.agents
         for node in _list_agent_nodes(world, fault):
             if world.setup.rules_version >= 5:
@@ -311,7 +311,7 @@ class ClockSkew(LocalFault, frozen=True):
                 agents[node] = WrongClock(agents[node], read_span(self.by))
 
     def end(self, world: World, fault: ActiveFault) -> None:
-        _add_skew(world, fault, -read_span(self.by))
+        shift_clocks(world, fault.nodes, -read_span(self.by))
         agents = world.consensus.agents
         for node in _list_agent_nodes(world, fault):
             agent = agents[node]
@@ -319,11 +319,6 @@ class ClockSkew(LocalFault, frozen=True):
                 refresh_agent(world, node)
             elif isinstance(agent, WrongClock):
                 agents[node] = agent.honest
-
-
-def _add_skew(world: World, fault: ActiveFault, skew_us: int) -> None:
-    skews_us = world.skews_us  # shared with copies of the world
-    world.skews_us = {**skews_us, **{node: skews_us.get(node, 0) + skew_us for node in fault.nodes}}
 
 
 def _list_agent_nodes(world: World, fault: ActiveFault) -> list[NodeId]:

@@ -7,6 +7,7 @@ them and do not relay them. Each rejection is recorded in the history with the v
 """
 
 from collections.abc import Iterable
+from functools import partial
 
 import numpy as np
 
@@ -57,7 +58,9 @@ def publish_block(world: WorldBase, node: NodeId, block: Block, message_bytes: i
     spread = publish(block.hash, node, world.now_us, size_bytes, "block")
     world.spreads[block.hash] = spread
     weight = rules.weight(state)
-    record = tree.add(block, state, weight, node, world.now_us, spread.arrival)
+    clocks = world.tables.clocks
+    due_us = None if clocks is None else clocks.compute_due_us(block, node, world.now_us)
+    record = tree.add(block, state, weight, node, world.now_us, spread.arrival, due_us)
     world.transactions.include(record, tree, world.now_us - world.ledger.parameters.expiry_us)
     world.record("block", node, block.hash, "", spread.arrival.tobytes())
     woken = rules.wakes_agents(parent.state, state)
@@ -126,9 +129,21 @@ def refresh_blocks(world: WorldBase, changed: list[Spread]) -> None:
             world.spreads[block.hash] = spread
             block.arrival_us = spread.arrival
             first = min(first, block.index)
+    _update_known(world, first)
+
+
+def refresh_waiting_blocks(world: WorldBase) -> None:
+    """Update when nodes take up the blocks that they don't know yet, after a change of clocks."""
+    unknown = (record.index for record in world.tree.records if record.known_us.max() > world.now_us)
+    _update_known(world, next(unknown, len(world.tree)))
+
+
+def _update_known(world: WorldBase, first: int) -> None:
+    tree = world.tree
+    clocks = world.tables.clocks
     ensemble = world.consensus.ensemble
     before = {index: tree.records[index].known_us for index in (range(first, len(tree)) if ensemble else world.awaited)}
-    tree.update_known(first)
+    tree.update_known(first, None if clocks is None else partial(clocks.revise_due_us, now_us=world.now_us))
     for index, known_us in before.items():
         record = tree.records[index]
         moved = np.nonzero(tree.records[index].known_us != known_us)[0]

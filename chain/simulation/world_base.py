@@ -129,7 +129,7 @@ class WorldBase(ABC):
 
     def stage(self) -> WorldView:
         """Return the current global view for an ensemble."""
-        return WorldView(self.tables.seed, self.now_us, self.tree, self.network, self.access)
+        return WorldView(self.tables.seed, self.now_us, self.tree, self.network, self.access, self.tables.clocks)
 
     def get_canonical(self, at_us: TimeUs | None = None) -> BlockRecord:
         """Return the canonical head: the fork choice of an observer without network delay."""

@@ -29,6 +29,7 @@ from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
+from chain.node.view import ObserverView
 from chain.simulation.facts import is_ancestor, list_competing_tips
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
@@ -98,8 +99,8 @@ class KnownChain:
         return "proposed" if is_voted(self.world) and not self.is_conflicting(record) else "undecided"
 
     def knows(self, record: BlockRecord) -> bool:
-        """Return whether the observer has a block."""
-        return self.get_known_us(record) <= self.at_us
+        """Return whether the observer has a block. The network also shows one that still waits for the clocks."""
+        return (record.published_us if self.node is None else self.get_known_us(record)) <= self.at_us
 
     def is_on_chain(self, record: BlockRecord) -> bool:
         """Return whether a block is on the observer's chain, final or not."""
@@ -254,8 +255,10 @@ class KnownChain:
         return self._search(("final", record.index), is_final, self.list_turns(record)[-1].time_us, self.at_us)
 
     def get_known_us(self, record: BlockRecord) -> int:
-        """Return when a block reaches the observer."""
-        return record.published_us if self.node is None else record.get_known_us(NodeId(self.node))
+        """Return when a block reaches the observer, and may get onto its chain."""
+        if self.node is None:
+            return ObserverView(self.world.tables, self.at_us).get_known_us(record)
+        return record.get_known_us(NodeId(self.node))
 
     def _find_head(self, time_us: TimeUs) -> BlockRecord:
         world = self.world.recall(time_us)
