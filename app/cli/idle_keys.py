@@ -59,7 +59,7 @@ def note_file_keys(keys: Iterable[str], runs: Sequence[Scenario], settings: Iter
 
 
 def note_events(runs: Iterable[Scenario], until_us: int = NEVER) -> None:
-    """Note late and simplified events, repeated accounts and disconnected nodes."""
+    """Note late events, repeated accounts and disconnected nodes."""
     for caveat in list_caveats(runs, until_us):
         note(caveat)
 

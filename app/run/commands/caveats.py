@@ -6,18 +6,20 @@ from typing import Final
 from app.base.formatting import plural
 from app.run.protocols.presentation import find_presentation
 from chain.network.topology import find_parts
-from chain.scenario import Scenario, get_consensus_parameters
+from chain.scenario import Scenario
 from chain.simulation.commands import ClockSkew, Command
 from chain.simulation.fault_base import read_span
+from chain.simulation.world import World
 from chain.units import Span
 
 MAX_NAMED_NODES: Final = 5
 
 
-def describe_simplification(command: Command, protocol: str) -> str:
+def describe_simplification(command: Command, world: World) -> str:
     """Return how the real protocol would react differently to a command; empty if no difference is known."""
-    if not isinstance(command, ClockSkew):
+    if not isinstance(command, ClockSkew) or world.setup.rules_version >= 9:
         return ""
+    protocol = world.consensus.name
     rule = find_presentation(protocol).clock_rule
     if rule is None or abs(read_span(command.by)) <= rule.tolerance_us:
         return ""
@@ -28,11 +30,9 @@ def list_caveats(runs: Iterable[Scenario], until_us: int) -> list[str]:
     """Return the notes on some runs that end at a time, each note once."""
     notes = []
     for run in runs:
-        protocol = get_consensus_parameters(run).protocol
         notes += _describe_repeated_accounts(run)
         notes.append(_describe_disconnection(run))
         notes.append(_describe_late_events(run, until_us))
-        notes += [describe_simplification(event.command, protocol) for event in run.event if event.at <= until_us]
     return [note for note in dict.fromkeys(notes) if note]
 
 

@@ -55,7 +55,7 @@ def describe_recorded(session: Session, index: int, at_us: TimeUs) -> str:
 def explain_recorded(session: Session, index: int, at_us: TimeUs) -> str:
     """Return ``describe_recorded``, followed by any simplification that changes the command's effect."""
     world = session.simulation.world
-    simplification = describe_simplification(world.history.commands[index], world.consensus.name)
+    simplification = describe_simplification(world.history.commands[index], world)
     return f"{describe_recorded(session, index, at_us)} {simplification}".rstrip()
 
 

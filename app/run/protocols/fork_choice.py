@@ -1,5 +1,7 @@
 """Why a node follows its head, in the words of its protocol."""
 
+from typing import Final
+
 from app.base.formatting import (
     format_span,
     name_node,
@@ -11,8 +13,13 @@ from app.run.faults.byzantine import list_dishonest
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
 from chain.adversary.byzantine import Byzantine
+from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
+from chain.simulation.wrong_clocks import list_waiting_blocks
 from chain.units import NodeId, TimeUs
+
+_ON_ITS_WAY: Final = "This node is still waiting for the block that others follow, or for that block's votes."
+_TOO_EARLY: Final = "A block that others follow has arrived, but waits: it is dated too far ahead of this clock."
 
 
 def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
@@ -41,7 +48,8 @@ def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
         numbers += (
             ("canonical head", f"#{best.height} {shorten_hash(best.hash)}, {presentation.describe_weight(best)[1]}"),
         )
-        if known_us > at_us:
+        waits_for_clock = any(is_ancestor(world, block, best) for block in list_waiting_blocks(world, node, at_us))
+        if at_us < known_us and not waits_for_clock:
             numbers += (("reaches this node in", format_span(known_us - at_us)),)
-        text += " This node is still waiting for the block that others follow, or for that block's votes."
+        text += f" {_TOO_EARLY if waits_for_clock else _ON_ITS_WAY}"
     return Explanation(f"{name} follows {name_block(world, head, at_us)}", "consensus/fork-choice", numbers, text)

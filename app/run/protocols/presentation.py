@@ -142,7 +142,7 @@ class Wording(NamedTuple):
 
 
 class ClockRule(NamedTuple):
-    """How a wrong clock is treated in the real protocol and here. Each protocol's page names the source."""
+    """How a wrong clock is treated in the real protocol, and in runs before rules version 9."""
 
     real: str
     tolerance_us: int = 0
@@ -194,7 +194,7 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     unpunished: str = ""
     """Consequence of signing two blocks for one turn. Empty if the state records it or blocks are not signed."""
     clock_rule: ClockRule | None = None
-    """None if the real protocol is not known to treat a wrong clock differently."""
+    """None if the real protocol is not known to treat a wrong clock differently from those runs."""
     trusts_members: bool = False
     """Whether a single dishonest member can break it."""
     has_leader: bool = False

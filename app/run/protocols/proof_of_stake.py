@@ -14,7 +14,7 @@ from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
 from app.run.blocks.credits import find_maker
 from app.run.protocols.board import Board, Member, Votes, describe_block, format_left, format_share
-from app.run.protocols.presentation import ClockRule, EventKind, Presentation, ProtocolEvent, Wording
+from app.run.protocols.presentation import EventKind, Presentation, ProtocolEvent, Wording
 from chain.consensus.beacon_chain import NOBODY, BeaconState, get_proposer
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.gasper import get_vote_topic
@@ -383,7 +383,6 @@ PRESENTATION = Presentation(
     ),
     rank=3,
     estimate_final_us=_estimate_final_us,
-    clock_rule=ClockRule("Ethereum ignores a block until its slot begins"),
     wording=Wording(
         confirming="attesting", final="finalized", turn=("slot", "next"), progress=("justified", "finalized")
     ),

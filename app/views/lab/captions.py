@@ -13,7 +13,7 @@ from app.base.formatting import (
     to_sentence,
 )
 from app.run.address_holders import Holders
-from app.run.commands.caveats import describe_simplification, list_caveats
+from app.run.commands.caveats import list_caveats
 from app.run.commands.command_counts import join_parts
 from app.run.commands.command_words import name_command
 from app.run.faults.syntax import write_fault
@@ -113,7 +113,6 @@ def describe_comparison(world: World, comparison: Comparison, entries: Sequence[
         *_describe_late_faults(world, comparison),
         *map(to_sentence, comparison.refusals),
         *list_caveats(comparison.list_scenarios(), comparison.until_us),
-        *(describe_simplification(step.command, protocol) for step in applied for protocol in comparison.protocols),
     )
     return join_sentences(*sentences)
 

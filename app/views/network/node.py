@@ -49,6 +49,7 @@ from chain.simulation.joining import is_voted
 from chain.simulation.payees import find_payee
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
+from chain.simulation.wrong_clocks import compute_skews_us, is_waiting, list_waiting_blocks
 from chain.units import HOUR, MILLISECOND, NodeId, TimeUs
 
 MAX_EVENTS: Final = 80
@@ -92,6 +93,7 @@ def build_fields(
     return (
         _build_state(world, node, at_us),
         NamedValue("head", "head", f"{name_block(world, head, at_us)} {shorten_hash(head.hash)}", "strong", note=age),
+        *_iter_waiting(world, node, at_us),
         _build_final(world, node, at_us) if has_final_line else _build_hash_rate(world, node, at_us),
         *_iter_twins(world, node, at_us),
         _build_mempool(world, node, at_us, tip),
@@ -119,6 +121,19 @@ def _build_state(world: World, node: int, at_us: TimeUs) -> NamedValue:
         text = f"◆ {plural(late, 'block')} behind{forked}" if late > 0 else "◆ on another branch"
         return NamedValue("state", "state", text, "warning", has_why=True)
     return NamedValue("state", "state", "● up to date", "good", has_why=True)
+
+
+def _iter_waiting(world: World, node: int, at_us: TimeUs) -> Iterator[NamedValue]:
+    waiting = list_waiting_blocks(world, node, at_us)
+    if not waiting:
+        return
+    first = min(waiting, key=lambda record: record.block.header.time_us)
+    clock_us = at_us + int(compute_skews_us(world, at_us)[node])
+    blocks = name_block(world, first, at_us) + (f" and {len(waiting) - 1} more" if waiting[1:] else "")
+    ahead = f"dated {format_span(first.block.header.time_us - clock_us)} ahead"
+    yield NamedValue(
+        "waiting", "waiting", f"{blocks}, for its clock", "warning", note=ahead, entity=Entity("block", first.hash)
+    )
 
 
 def _build_final(world: World, node: int, at_us: TimeUs) -> NamedValue:
@@ -383,7 +398,10 @@ def _see_blocks(world: World, node: int, at_us: TimeUs) -> Iterator[Timed]:
         delay = format_delay(seen_us - record.published_us)
         note = plural(len(record.block.transactions), "tx", "tx") if is_own else delay
         tone: Tone = "good" if is_own else "strong"
-        if not known.is_on_chain(record):
+        if is_waiting(record, node, at_us):
+            note = "too early"
+            tone = "warning"
+        elif not known.is_on_chain(record):
             tone = "stale" if known.get_status(record) == "lost" else "pending"
         text = f"block {name_block(world, record, at_us)} {source}"
         return Milestone(mark="", time="", text=text, tone=tone, note=note, entity=Entity("block", record.hash))

@@ -309,8 +309,8 @@ RECIPES: Final[dict[str, Recipe]] = {
     "withholding": Recipe("outside", _CaseBuilder.turn_some, weight=7, pool_share=(0.15, 0.7)),
     "forging": Recipe("outside", _CaseBuilder.turn_some, weight=4),
     "equivocating": Recipe("outside", _CaseBuilder.turn_some, protocols=_VOTING),
-    # Under proof of work, wrong clocks are one of the harmless disturbances.
-    "clock-skew": Recipe("outside", _CaseBuilder.add_wrong_clocks, weight=6, protocols=_VOTING),
+    # Under proof of work, wrong clocks are one of the harmless disturbances, and Tendermint takes no notice of them.
+    "clock-skew": Recipe("outside", _CaseBuilder.add_wrong_clocks, weight=6, protocols=(STAKE,)),
     "collude": Recipe("outside", _CaseBuilder.add_collusion, weight=4, protocols=_VOTING),
     "long-range": Recipe("outside", _CaseBuilder.add_long_range, weight=4, protocols=(TENDERMINT,)),
     "block-size": Recipe("outside", _CaseBuilder.add_rule_change, needs_payments=True, fills_blocks=True),

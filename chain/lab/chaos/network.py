@@ -8,10 +8,11 @@ import numpy as np
 
 from chain.access import Right
 from chain.lab.chaos.audits.base import Audit
+from chain.lab.chaos.clocks import check_known_times
 from chain.lab.chaos.links import KNOWN_FAULTS, Pair, Period, list_periods
 from chain.lab.chaos.steps import list_given
 from chain.lab.chaos.travel import Travel, name_item
-from chain.lab.chaos.violation import Violation, name_block
+from chain.lab.chaos.violation import Violation
 from chain.network.propagation import Spread
 from chain.simulation import commands as c
 from chain.simulation.world import World
@@ -46,7 +47,7 @@ class NetworkChecker:
     def check_end(self) -> None:
         """Check everything that has been noted against the run's commands."""
         world = self._audit.world
-        _check_blocks(world)
+        check_known_times(self._audit)
         _check_durations(self._audit)
         if any(type(fault.command) not in KNOWN_FAULTS for fault in world.faults):
             return
@@ -140,14 +141,6 @@ def _find_held(world: World) -> set[int]:
             case c.RevokeAccess(node=node, right="join" | "read"):
                 held.add(node)
     return held
-
-
-def _check_blocks(world: World) -> None:
-    for block in world.tree.records[1:]:
-        assert block.parent is not None
-        known_us = np.maximum(world.spreads[block.hash].arrival, block.parent.known_us)
-        if (block.known_us != known_us).any():
-            raise Violation("network", f"{name_block(block)} is not known just when it and its parent have arrived")
 
 
 def _check_durations(audit: Audit) -> None:

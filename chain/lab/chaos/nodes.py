@@ -6,13 +6,13 @@ from chain.consensus import registry
 from chain.consensus.block_tree import BlockRecord
 from chain.lab.chaos.audits.base import Audit
 from chain.lab.chaos.audits.registry import AUDITS
+from chain.lab.chaos.clocks import list_timestamps_us
 from chain.lab.chaos.mempools import check_admission, check_body, check_mempool, is_edited, is_locked
 from chain.lab.chaos.steps import Given, list_given
 from chain.lab.chaos.violation import Violation, check_equal, name_block
 from chain.ledger.transaction import decode_transaction
 from chain.node.view import NodeView
 from chain.simulation import commands as c
-from chain.simulation.fault_base import read_span
 from chain.simulation.world import World
 from chain.units import Hash, TimeUs, format_time
 
@@ -43,10 +43,10 @@ class NodeChecker:
         for block in world.tree.records[first : world.tree.count_published(until_us)]:
             _check_locks(block)
             if self._is_shipped:
-                _check_proposal(world, block, given, has_mempools)
+                _check_proposal(self._audit, block, given, has_mempools)
         if self._is_shipped and has_mempools:
             self._check_admissions(given, until_us)
-        if self._is_shipped and not self._audit.was_given(c.ClockSkew):  # a clock that is ahead drops old votes
+        if self._is_shipped:
             self._check_earlier_view(has_mempools)
         self._turn += 1
         view = world.view(self._turn % world.node_count, until_us)
@@ -91,9 +91,10 @@ def _check_locks(block: BlockRecord) -> None:
         raise Violation("validity", f"{name_block(block)} has a payment from an account that is still locked")
 
 
-def _check_proposal(world: World, block: BlockRecord, given: list[Given], has_mempools: bool) -> None:
+def _check_proposal(audit: Audit, block: BlockRecord, given: list[Given], has_mempools: bool) -> None:
     """Check that a block is what its node's behaviour, clock and mempool make it."""
     assert block.parent is not None
+    world = audit.world
     behaviour = _find_behaviour(world, block, given)
     name = f"{name_block(block)} of {behaviour} n{block.origin:02d}"
     if behaviour in ("silent", "forging"):
@@ -102,15 +103,9 @@ def _check_proposal(world: World, block: BlockRecord, given: list[Given], has_me
         raise Violation("protocol", f"{name} has transactions")
     if behaviour != "honest":
         return
-    skews_us = [
-        read_span(fault.command.by)
-        for fault in world.faults
-        if isinstance(fault.command, c.ClockSkew)
-        and block.origin in fault.nodes
-        and fault.since_us < block.published_us < fault.until_us
-    ]
-    due_us = max(block.published_us + sum(skews_us), block.parent.block.header.time_us + 1)
-    check_equal("protocol", f"{name}, time in µs", block.block.header.time_us, due_us)
+    due_us = list_timestamps_us(audit, block)
+    if block.block.header.time_us not in due_us:
+        raise Violation("protocol", f"{name} shows the time {block.block.header.time_us} µs, not {due_us[0]} µs")
     if has_mempools:
         check_body(world, block.parent, block)
 

@@ -222,4 +222,4 @@ def _describe_caveat(world: World, command: Fault | Heal) -> str:
     """Return what a fault won't do although the user may expect it. The menu has no room to say so beforehand."""
     if isinstance(command, Traffic) and command.per_s:
         return describe_spare_room(world)
-    return describe_simplification(command, world.consensus.name)
+    return describe_simplification(command, world)

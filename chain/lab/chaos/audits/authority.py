@@ -17,6 +17,8 @@ from chain.units import Address
 class CliqueAudit(Audit):
     """EIP-225."""
 
+    tolerance_us = 0
+
     def begin(self) -> None:
         self._difficulty = {self.genesis: 0}
         self._votes = {self.genesis: set[tuple[Address, Address]]()}
@@ -82,6 +84,8 @@ def _get_difficulty(parent: BlockRecord, signer: Address) -> int:
 
 class AuraAudit(Audit):
     """OpenEthereum's Authority Round."""
+
+    tolerance_us = 0
 
     def _get_step(self, block: BlockRecord) -> int:
         return int(block.block.header.time_us // self.parameters.interval)

@@ -9,7 +9,7 @@ from typing import Any, NoReturn
 
 from msgspec.structs import replace
 
-from chain.consensus.block_tree import BlockRecord
+from chain.consensus.block_tree import BlockRecord, Times
 from chain.consensus.validators import sign_block
 from chain.lab.chaos.violation import Violation, check_equal, name_block
 from chain.ledger.block import Block
@@ -29,6 +29,9 @@ Forgeries = Iterator[tuple[str, Block]]
 
 class Audit:
     """The audit of one run. Blocks and messages are passed to it in order of publication."""
+
+    tolerance_us: int | None = None
+    """How far ahead of a node's clock the specification lets a block be; None if it may be any time."""
 
     def __init__(self, simulation: Simulation) -> None:
         scenario = simulation.scenario
@@ -84,6 +87,10 @@ class Audit:
     def list_rewards(self, parent: BlockRecord, block: BlockRecord, subsidy: int) -> Payments:
         """Return what a checked block pays besides subsidy and tips."""
         return ()
+
+    def choose_skew_us(self, block: BlockRecord, skews_us: Times) -> int:
+        """Return how far ahead the clock is from which a block takes its time."""
+        return int(skews_us[block.origin])
 
     def check_message(self, record: MessageRecord) -> None:
         """Check a message that the rules have accepted."""

@@ -18,6 +18,7 @@ class DelegatedAudit(BondAudit):
     """Irreversibility is recomputed on each branch until its producers change."""
 
     def begin(self) -> None:
+        self.tolerance_us = 7_000_000 if self.parameters.irreversible == "eos" else 2_500_000
         super().begin()
         self._is_eos = self.parameters.irreversible == "eos"
         self._signed = Counter[Address]()

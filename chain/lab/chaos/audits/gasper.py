@@ -22,6 +22,8 @@ from chain.node.view import NodeView
 class GasperAudit(Audit):
     """Casper FFG as in arXiv:1710.09437 and arXiv:2003.03052."""
 
+    tolerance_us = 0
+
     def begin(self) -> None:
         self._votes = defaultdict[int, list[CheckpointVote]](list)
         self._proposals: set[tuple[int, int]] = set()

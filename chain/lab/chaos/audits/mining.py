@@ -13,12 +13,14 @@ from chain.lab.chaos.audits.base import Audit, Forgeries, Payments, check_final_
 from chain.lab.chaos.violation import name_block
 from chain.ledger.block import Block, set_nonce
 from chain.node.view import NodeView
+from chain.units import SECOND
 
 
 class WorkAudit(Audit):
     """Bitcoin's rules."""
 
     def begin(self) -> None:
+        self.tolerance_us = 12 * self.parameters.interval
         self._work = {self.genesis: 0}
 
     def check_block(self, parent: BlockRecord, block: BlockRecord) -> None:
@@ -48,6 +50,8 @@ class WorkAudit(Audit):
 
 class GhostAudit(Audit):
     """The Yellow Paper's sections 4.3.4, 11.1 and 11.3, and the heaviest subtree."""
+
+    tolerance_us = 15 * SECOND
 
     def begin(self) -> None:
         self._work = {self.genesis: 0}

@@ -6,10 +6,13 @@ from chain.encoding import decode
 from chain.lab.chaos.audits.base import Audit, Forgeries, expect, reject_head, require
 from chain.lab.chaos.violation import name_block
 from chain.node.view import NodeView
+from chain.units import SECOND
 
 
 class SnowmanAudit(Audit):
     """Polls are not messages, so they are judged by their results."""
+
+    tolerance_us = 10 * SECOND
 
     def check_block(self, parent: BlockRecord, block: BlockRecord) -> None:
         header = block.block.header

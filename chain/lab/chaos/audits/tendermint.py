@@ -2,7 +2,9 @@
 
 from collections import defaultdict
 
-from chain.consensus.block_tree import BlockRecord
+import numpy as np
+
+from chain.consensus.block_tree import BlockRecord, Times
 from chain.consensus.tendermint_messages import PRECOMMIT, PREVOTE, Vote
 from chain.consensus.tendermint_rules import TendermintSeal
 from chain.encoding import decode
@@ -41,6 +43,13 @@ class TendermintAudit(BondAudit):
         expect(block, "powers at the next height", block.state.powers, parent.state.following.powers)
         if any(powers):
             expect(block, "powers two heights later", block.state.following.powers, powers)
+
+    def choose_skew_us(self, block: BlockRecord, skews_us: Times) -> int:
+        """Return the slowest clock that is not behind more than half of the power (CometBFT's BFT Time)."""
+        assert block.parent is not None
+        powers = np.array(block.parent.state.powers, dtype=np.int64)
+        clocks_us = skews_us[[validator.node for validator in self.rules.keyring.validators]]
+        return min(int(clock_us) for clock_us in clocks_us if 2 * powers[clocks_us > clock_us].sum() <= powers.sum())
 
     def check_message(self, record: MessageRecord) -> None:
         vote = record.message
