@@ -6,7 +6,9 @@ from typing import Any, get_args
 import pytest
 
 from chain.consensus import registry
+from chain.consensus.proof_of_authority import CliqueRules
 from chain.consensus.raft_rules import RaftRules
+from chain.consensus.tendermint_rules import TendermintRules
 from chain.consensus.uptime import RunningAgent
 from chain.contracts.addresses import compute_create_address
 from chain.encoding import encode
@@ -242,6 +244,20 @@ def test_a_report_survives_an_election_of_fewer_producers() -> None:
     plan = build_plan("delegated-proof-of-stake", c.ExitValidator(1), c.ExitValidator(2))
     plan.table["consensus"] |= {"irreversible": "bitshares", "election_interval": "10s"}
     assert get_failed_check(plan) == ""
+
+
+def test_finds_a_block_that_does_not_wait_for_a_clock(monkeypatch: pytest.MonkeyPatch) -> None:
+    plan = build_plan("proof-of-authority", c.ClockSkew(where="n01", by="3s", duration="20s"))
+    assert get_failed_check(plan) == ""
+    monkeypatch.setattr(CliqueRules, "clock_tolerance_us", 1)
+    assert get_failed_check(plan) == "network"
+
+
+def test_finds_a_timestamp_that_is_not_the_median(monkeypatch: pytest.MonkeyPatch) -> None:
+    plan = build_plan("tendermint", c.ClockSkew(where="n01", by="3s", duration="20s"))
+    assert get_failed_check(plan) == ""
+    monkeypatch.delattr(TendermintRules, "find_timestamp_skew_us")
+    assert get_failed_check(plan) == "protocol"
 
 
 def test_aura_survives_clocks_that_are_ahead() -> None:
