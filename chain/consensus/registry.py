@@ -6,6 +6,7 @@ To ship a protocol file with chainroom:
    a field ``protocol`` in ``Parameters``; in each agent, an attribute ``rules`` and a method ``copy`` that copies its
    containers; and ``Rules.wakes_agents``, if the agents have ``on_block``. A message whose bytes equal an earlier
    one's is now dropped, so give each kind of message ``tag=True``, and a field for its sender and its round.
+   It is judged as the file was, unless its rules also derive from ``Traits`` (traits.py) and say more.
 2. Describe it in app/run/protocols/NAME.py, as raft.py there does, and in docs/protocols/NAME.md. If its rules
    require a block to name its validator's account, set ``has_fixed_coinbase`` there.
 3. In app/terminal/shell/rules.toml, explain its own rules, and add its sentence to ``consensus/fork-choice`` and
