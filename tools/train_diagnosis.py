@@ -1,9 +1,10 @@
 """Train the model of the diagnosis on tables of `chainroom lab dataset`, and measure it on others.
 
-usage: python tools/train_diagnosis.py --train FILE ... [--test FILE ...]
+usage: python tools/train_diagnosis.py --train FILE ... [--test FILE ...] [--keep-model]
 
 Writes chain/analytics/diagnosis/model.json and, with --test, the figures in docs/diagnosis.md. Needs scikit-learn:
-pip install --group train. These commands made the shipped model:
+pip install --group train. Released lessons are graded with the model's answers, so after a change of rules only
+measure it again, with --keep-model. These commands made the shipped model, under rules version 8 or earlier:
 
     chainroom lab dataset --protocol proof-of-work --runs 1400 --csv train-1.csv
     chainroom lab dataset --protocol proof-of-work --runs 210 --seed 1000000 --csv train-2.csv
@@ -32,7 +33,7 @@ import numpy as np
 from chain.analytics.diagnosis.cases import RECIPES
 from chain.analytics.diagnosis.dataset import COLUMNS, PREVIOUS_COLUMNS
 from chain.analytics.diagnosis.features import FEATURES
-from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, OVERLOAD, ModelFile, ProtocolModel, expand
+from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, OVERLOAD, ModelFile, ProtocolModel, expand, read_models
 from chain.analytics.diagnosis.symptoms.facts import Array
 
 ROOT: Final = Path(__file__).resolve().parents[1]
@@ -174,20 +175,27 @@ def format_figures(models: dict[str, ProtocolModel], training: dict[str, Windows
     return "\n".join([*lines, format_row("**all faults**", "", total)])
 
 
+def train(training: dict[str, Windows]) -> dict[str, ProtocolModel]:
+    """Fit the model of each protocol, and write them."""
+    models = {protocol: fit(windows) for protocol, windows in training.items()}
+    content = msgspec.json.encode(ModelFile(list(FEATURES), models))
+    MODEL.write_bytes(re.sub(rb"\.0\b", b"", content) + b"\n")
+    print(f"{MODEL.name}: {MODEL.stat().st_size} bytes")
+    return models
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description="Train the model of the diagnosis, and measure it.")
     parser.add_argument("--train", nargs="+", type=Path, required=True, metavar="FILE")
     parser.add_argument("--test", nargs="+", type=Path, default=[], metavar="FILE")
+    parser.add_argument("--keep-model", action="store_true", help="measure the shipped model instead of a new one")
     arguments = parser.parse_args()
     training = read_windows(arguments.train)
     tests = read_windows(arguments.test)
     for protocol, test in tests.items():
         if protocol not in training or set(test.seeds) & set(training[protocol].seeds):
             sys.exit(f"{protocol} needs rows to train on, with other seeds than those of the test.")
-    models = {protocol: fit(windows) for protocol, windows in training.items()}
-    content = msgspec.json.encode(ModelFile(list(FEATURES), models))
-    MODEL.write_bytes(re.sub(rb"\.0\b", b"", content) + b"\n")
-    print(f"{MODEL.name}: {MODEL.stat().st_size} bytes")
+    models = dict(read_models()) if arguments.keep_model else train(training)
     if tests:
         tables = format_figures(models, training, tests)
         print(tables)

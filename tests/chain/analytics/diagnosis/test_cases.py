@@ -5,7 +5,7 @@ from itertools import count
 import pytest
 
 from chain.adversary.behaviours import BEHAVIOURS, get_refusal
-from chain.analytics.diagnosis.cases import MAX_NODES, RECIPES, WORK, build_case
+from chain.analytics.diagnosis.cases import MAX_NODES, RECIPES, STAKE, build_case
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation.fault_kinds import FAULTS
 from chain.units import TimeUs
@@ -20,7 +20,7 @@ def test_every_registered_fault_and_behaviour_that_a_protocol_allows_has_a_recip
     trained = {
         "traffic" if name == "overload" else name for name, recipe in RECIPES.items() if protocol in recipe.protocols
     }
-    harmless = {"clock-skew"} if protocol == WORK else set()
+    harmless = {"clock-skew"} if protocol != STAKE else set()
     assert trained - {"none"} == allowed - harmless, "add it to RECIPES, and train again: see tools/train_diagnosis.py"
 
 
