@@ -129,10 +129,10 @@ def _iter_waiting(world: World, node: int, at_us: TimeUs) -> Iterator[NamedValue
         return
     first = min(waiting, key=lambda record: record.block.header.time_us)
     clock_us = at_us + int(compute_skews_us(world, at_us)[node])
-    blocks = name_block(world, first, at_us) + (f" and {len(waiting) - 1} more" if waiting[1:] else "")
+    blocks = plural(len(waiting), "block") if len(waiting) > 1 else name_block(world, first, at_us)
     ahead = f"dated {format_span(first.block.header.time_us - clock_us)} ahead"
     yield NamedValue(
-        "waiting", "waiting", f"{blocks}, for its clock", "warning", note=ahead, entity=Entity("block", first.hash)
+        "waiting", "waiting", f"for its clock: {blocks}", "warning", note=ahead, entity=Entity("block", first.hash)
     )
 
 

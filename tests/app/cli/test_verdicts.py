@@ -11,11 +11,12 @@ import pytest
 from click.testing import Result
 
 from app.cli.lab import experiments
-from app.run.commands.caveats import list_caveats
+from app.run.commands.caveats import describe_simplification, list_caveats
 from app.run.saves.starting import list_scenarios, read_shipped_scenario
 from chain.lab.compare import Comparison
 from chain.lab.sweep import VERDICT_COLUMNS
-from chain.scenario import apply_settings, build, load_scenario
+from chain.scenario import apply_settings, build, convert_scenario, load_scenario
+from chain.simulation.commands import ClockSkew
 from chain.simulation.report import compute_report
 from chain.units import SECOND
 from tests.helpers.resting_protocol import build_streamlet
@@ -151,15 +152,26 @@ def test_a_sweep_does_not_blame_its_table_for_a_failure_of_the_computer(
     assert "split.csv" not in result.stderr
 
 
+def test_a_wrong_clock_needs_no_note_in_a_new_run(chainroom: Chainroom) -> None:
+    result = chainroom("run", "split.toml", "--consensus", "tendermint", "--fault", "5s clock-skew n03 1m")
+    assert "Simplified" not in result.stderr
+
+
 @pytest.mark.parametrize(
     ("protocol", "skew", "is_simplified"),
-    [("tendermint", "1m", True), ("raft", "1m", False), ("proof-of-work", "2h", False), ("proof-of-work", "3h", True)],
+    [
+        ("tendermint", "1m", True),
+        ("raft", "1m", False),
+        ("proof-of-stake", "1m", False),
+        ("proof-of-work", "2h", False),
+        ("proof-of-work", "3h", True),
+    ],
 )
-def test_a_wrong_clock_names_the_simplification(
-    chainroom: Chainroom, protocol: str, skew: str, is_simplified: bool
-) -> None:
-    result = chainroom("run", "split.toml", "--consensus", protocol, "--fault", f"5s clock-skew n03 {skew}")
-    assert (f"Simplified in {protocol}" in result.stderr) == is_simplified
+def test_a_wrong_clock_names_the_simplification_of_earlier_rules(protocol: str, skew: str, is_simplified: bool) -> None:
+    scenario = convert_scenario({"name": "clocks", "network": {"nodes": 4}, "consensus": {"protocol": protocol}})
+    old, new = (build(scenario, rules_version=version).world for version in (8, 9))
+    assert (f"Simplified in {protocol}" in describe_simplification(ClockSkew(by=skew), old)) == is_simplified
+    assert not describe_simplification(ClockSkew(by=skew), new)
 
 
 BOYCOTT = SPLIT.split("event", maxsplit=1)[0] + "".join(

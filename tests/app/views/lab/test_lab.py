@@ -239,7 +239,7 @@ async def test_notes_stay_above_the_table_and_fail_no_protocol(start_still: Star
 
 
 async def test_a_wrong_clock_names_the_simplification(start_still: Start) -> None:
-    run = build(apply_settings(read_shipped_scenario("classroom"), ["consensus.protocol=tendermint"]))
+    run = build(apply_settings(read_shipped_scenario("classroom"), ["consensus.protocol=tendermint"]), rules_version=8)
     async with start_still(size=(80, 24), seconds=1, run=run) as (app, pilot):
         await pilot.press("f", *"clock-skew n03", "enter")
         await app.wait_until(lambda: "Simplified in" in app.get_text())
