@@ -58,7 +58,7 @@ def test_the_public_chain_of_a_hybrid_network_follows_the_same_rules() -> None:
 
 @pytest.mark.parametrize("version", [OLDEST_RULES_VERSION - 1, RULES_VERSION + 1])
 def test_rejects_an_unsupported_rules_version(version: int) -> None:
-    with pytest.raises(InvalidScenario, match=r"rules version: '.' is not allowed; allowed: 2 to"):
+    with pytest.raises(InvalidScenario, match=r"rules version: '.+' is not allowed; allowed: 2 to"):
         build(convert_scenario(ONE_COIN), rules_version=version)
 
 

@@ -59,6 +59,9 @@ class Desk:
         self.agent = RaftAgent(RaftParameters(), self.rules, self.node)
         self.started = list(self.agent.start(self))  # type: ignore[arg-type]  # a View but for most of it
 
+    def get_made_us(self, record: BlockRecord) -> int:
+        return record.block.header.time_us
+
     def get_known(self, block: Hash) -> BlockRecord | None:
         return self.tree.get(block)
 

@@ -79,6 +79,9 @@ class Desk:
     def latest_final(self) -> BlockRecord:
         return self.tree.records[0]
 
+    def get_made_us(self, record: BlockRecord) -> int:
+        return record.block.header.time_us
+
     def get_known(self, block: Hash) -> BlockRecord | None:
         return self.tree.get(block)
 

@@ -36,7 +36,7 @@ def test_a_stalled_chain_does_not_count_as_recovered() -> None:
 
 
 def test_skews_add_up_and_are_independent_of_behaviours() -> None:
-    simulation = start("tendermint")
+    simulation = start("proof-of-authority")
     agents = simulation.world.consensus.agents
     node = NodeId(0)
     honest = agents[node]
