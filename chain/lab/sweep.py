@@ -16,6 +16,7 @@ from chain.consensus.file_loading import call_with_files
 from chain.consensus.registry import list_files
 from chain.errors import ChainroomError, InvalidScenario
 from chain.lab.compare import compute_score, describe_refusals
+from chain.lab.parent_watch import watch_parent
 from chain.lab.spawning import find_spawning_problem
 from chain.rules_version import RULES_VERSION
 from chain.scenario import Scenario, apply_settings, build, to_table
@@ -169,12 +170,16 @@ def _run_trials(trials: list[Trial], measures: list[Measure]) -> Iterator[TrialR
         yield from (compute_result(trial, measures) for trial in trials)
         return
     context = get_context("fork" if can_fork else "spawn")
-    try:
-        with concurrent.futures.ProcessPoolExecutor(None, context, _add_measures, (measures,)) as pool:
+    with concurrent.futures.ProcessPoolExecutor(None, context, _prepare_worker, (measures,)) as pool:
+        try:
             yield from pool.map(partial(call_with_files, list_files(), compute_result), trials)
-    except concurrent.futures.BrokenExecutor:
-        raise ChainroomError(WORKER_KILLED) from None
+        except concurrent.futures.BrokenExecutor:
+            raise ChainroomError(WORKER_KILLED) from None
+        except BaseException:
+            pool.kill_workers()  # the pool would wait for runs whose rows nobody gets
+            raise
 
 
-def _add_measures(measures: list[Measure]) -> None:
+def _prepare_worker(measures: list[Measure]) -> None:
+    watch_parent()
     _measures.extend(measures)

@@ -8,14 +8,14 @@ import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, redirect_stderr
 from functools import partial
-from multiprocessing import active_children, get_context, parent_process
-from threading import Thread
+from multiprocessing import active_children, get_context
 from typing import Final
 
 from app.base.background import IS_POSSIBLE
 from app.views.lab.cluster import WorkInterrupted, work_on_cluster
 from chain.consensus.file_loading import call_with_files
 from chain.consensus.registry import list_files
+from chain.lab.parent_watch import watch_parent
 from chain.lab.sweep import WORKER_KILLED
 
 NEW_OBJECTS: Final = 50_000
@@ -82,11 +82,4 @@ def _prepare() -> None:
     gc.set_threshold(NEW_OBJECTS)
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     _block_interrupts(is_blocked=False)
-    Thread(target=_end_with_parent, daemon=True).start()
-
-
-def _end_with_parent() -> None:
-    parent = parent_process()
-    assert parent is not None
-    parent.join()
-    os._exit(1)
+    watch_parent()

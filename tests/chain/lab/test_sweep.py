@@ -2,8 +2,13 @@
 
 import os
 import re
+import signal
+import subprocess
 import sys
+from contextlib import suppress
 from io import StringIO
+from pathlib import Path
+from subprocess import PIPE
 
 import pytest
 
@@ -13,6 +18,7 @@ from chain.scenario import apply_settings, load_scenario
 from chain.settings import network, proof_of_work
 from chain.simulation.simulation import Simulation
 
+PATIENCE_S = 60
 SCENARIO = apply_settings(load_scenario("", "mine"), network(nodes=5) | proof_of_work(interval="5s", grind_hashes=0))
 
 
@@ -55,6 +61,37 @@ def end_process(_: Simulation) -> None:
 def test_explains_a_killed_worker() -> None:
     with pytest.raises(ChainroomError, match="A worker process was ended from outside"):
         run_sweep(SCENARIO, {}, 1, "1s", end_process)
+
+
+ENDLESS_SWEEP = """
+import signal, sys, time
+import chainroom
+
+def measure(run):
+    print("working", flush=True)
+    time.sleep(600)
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    chainroom.run_sweep(chainroom.load_scenario("network.nodes = 4", "mine"), {}, 1, "1s", measure)
+"""
+
+
+@pytest.mark.e2e
+@pytest.mark.needs("signals")
+@pytest.mark.parametrize("name", ["SIGKILL", "SIGTERM"])
+def test_busy_and_idle_workers_end_with_the_script(tmp_path: Path, name: str) -> None:
+    (tmp_path / "study.py").write_text(ENDLESS_SWEEP, encoding="utf-8")
+    command = [sys.executable, "study.py"]
+    environment = os.environ | {"PYTHON_CPU_COUNT": "3"}
+    with subprocess.Popen(command, cwd=tmp_path, env=environment, stdout=PIPE, start_new_session=True) as script:
+        try:
+            assert script.stdout.readline() == b"working\n"
+            script.send_signal(getattr(signal, name))
+            script.communicate(timeout=PATIENCE_S)  # the pipe stays open for as long as any worker lives
+        finally:
+            with suppress(ProcessLookupError, PermissionError):
+                os.killpg(script.pid, signal.SIGKILL)
 
 
 def test_names_a_refused_event_with_the_settings_of_its_runs(capsys: pytest.CaptureFixture[str]) -> None:
