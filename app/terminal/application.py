@@ -213,6 +213,7 @@ class ChainroomApp(NavigableProgram):
         calm_collector(self)
         self.clock.start()
         self.set_interval(NOTE_EVERY_S, lambda: start_worker(self, self.write_journal))
+        self.set_timer(NOTE_EVERY_S, lambda: start_worker(self, self._keep_storing_accounts))
         self.set_interval(PROJECT_EVERY_S, self._project)
         self.screen_change_signal.subscribe(self, lambda _: self._show_top_line())
 
@@ -221,6 +222,17 @@ class ChainroomApp(NavigableProgram):
         self._is_projected = self.autosave.keep_spectators()
         self._renew_projection()
         await self.delivery.write(self.autosave.write_changes)
+
+    async def _keep_storing_accounts(self) -> None:
+        """Try as often as the journal does, but never twice at once: another window's lock can hold it up."""
+        if await self._store_accounts():
+            self.show()
+        self.set_timer(NOTE_EVERY_S, lambda: start_worker(self, self._keep_storing_accounts))
+
+    async def _store_accounts(self) -> bool:
+        """Try again to store throwaway accounts that are only in memory. Return whether that has stored them."""
+        throwaways = self.wallets.throwaways
+        return throwaways.unstored is not None and await run_beside(throwaways.synchronize)
 
     def _project(self) -> None:
         """Pass another page or account on to the second screen at once."""
@@ -337,6 +349,7 @@ class ChainroomApp(NavigableProgram):
             if has_run:
                 on_notice = self.saves.on_notice
                 self.saves.on_notice = notices.append  # the screen is about to close
+                await self._store_accounts()
                 await self._stop_serving()
                 problem = await self.autosave.save_run()
                 self.saves.on_notice = on_notice

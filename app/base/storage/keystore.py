@@ -12,7 +12,7 @@ import contextlib
 import os
 import time
 import unicodedata
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from copy import copy
 from pathlib import Path
 from typing import Any, Final
@@ -104,15 +104,18 @@ class Keystore:
         label: str = "Main",
         preset: str = DEFAULT_PRESET,
         name: str = "",
+        further_labels: Sequence[str] = (),
     ) -> WalletAccount:
-        """Create a wallet from a recovery phrase, with its first account. ``name`` is optional.
+        """Create a wallet from a recovery phrase, and return its first account. ``name`` is optional.
 
+        The phrase's next accounts, one for each of ``further_labels``, are stored in the same write.
         Raises InvalidMnemonic, WeakPassword, InvalidInput, ExistingFile, StorageError, with no changes made.
         """
         checked = check_phrase(phrase.reveal())
         check_password(password)
-        key = derive_key(to_seed(checked, passphrase), get_path(0, preset))
-        label = check_label(label)
+        seed = to_seed(checked, passphrase)
+        labels = [check_label(text) for text in (label, *further_labels)]
+        keys = [derive_key(seed, get_path(number, preset)) for number in range(len(labels))]
         name = check_label(name) if name else ""
         self._check_absent()
         vault = close_box(checked.text, passphrase, password, self.cost)
@@ -120,7 +123,8 @@ class Keystore:
             put_document(database, "vault", vault | {"preset": preset})
             if name:
                 put_document(database, "about", {"name": name})
-            return add_account(database, label, key.address, key)
+            accounts = [add_account(database, text, key.address, key) for text, key in zip(labels, keys, strict=True)]
+            return accounts[0]
 
     def get_accounts(self) -> list[WalletAccount]:
         """Return all accounts by number. No password is needed. Raises MissingFile, StorageError."""

@@ -67,14 +67,22 @@ class Throwaways:
         """Return a value that changes whenever the file does."""
         return None if self._file is None else read_stamp(self._file.path)
 
+    @property
+    def unstored(self) -> Throwaway | None:
+        """The open accounts, if closing them would lose any."""
+        opened = self.open
+        is_safe = opened is None or opened.is_stored or self.is_gone(opened)
+        return None if is_safe else opened
+
     def synchronize(self) -> bool:
         """Read the file, and store open accounts that it lacks. Return whether closing them would lose nothing."""
         self._read()
-        opened = self.open
-        if opened is None or self.is_gone(opened):
+        if self.unstored is None:
             return True
-        self._store(opened)
-        return opened.is_stored
+        with self.hold():
+            if (unstored := self.unstored) is not None:  # a thread may have moved them into a wallet meanwhile
+                self._store(unstored)
+        return self.unstored is None
 
     def _read(self) -> None:
         try:

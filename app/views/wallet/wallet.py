@@ -19,7 +19,7 @@ from app.base.formatting import plural
 from app.base.storage.accounts import WalletAccount, check_label
 from app.base.storage.auto_lock import IdleTimer, Unlocked
 from app.base.storage.database import Notice, log_notice
-from app.base.storage.errors import StorageError, WalletLocked
+from app.base.storage.errors import ChangedFile, StorageError, WalletLocked
 from app.base.storage.keystore import Keystore, WalletReplaced
 from app.base.storage.passwords import PasswordMark, check_password
 from app.base.storage.settings import Settings
@@ -57,6 +57,8 @@ from chain.wallet.mnemonic import NO_PASSPHRASE, check_phrase, contains_phrase, 
 from chain.wallet.secret import Secret
 
 PUBLIC: Final = "Everyone can read this text, and it contains"
+PHRASE_REMAINS: Final = "The wallet is stored, but its recovery phrase also remains unencrypted"
+DELETE_THROWAWAYS: Final = "To remove it, switch to the throwaway accounts, and delete them."
 
 
 class Wallets:
@@ -181,7 +183,7 @@ class Wallets:
         opened = self.throwaway
         if opened is not None and self.throwaways.is_gone(opened):
             self.lock()
-            kept = next((entry for entry in wallets if entry.first_address == opened.accounts[0].address), None)
+            kept = _find_kept(opened, wallets)
             if kept is None:
                 self._given_notice("Another program has deleted the throwaway accounts.")
             else:
@@ -310,6 +312,7 @@ class Wallets:
         label: str = "Main",
         preset: str = DEFAULT_PRESET,
         name: str = "",
+        further_labels: Sequence[str] = (),
     ) -> WalletAccount:
         """Create another wallet from a phrase, then select and unlock it.
 
@@ -323,7 +326,9 @@ class Wallets:
         keystore = self._get_free_keystore()
         if name:
             check_name_is_free(keystore, name)
-        account = keystore.create(phrase, password, passphrase, label=label, preset=preset, name=name)
+        account = keystore.create(
+            phrase, password, passphrase, label=label, preset=preset, name=name, further_labels=further_labels
+        )
         seed = to_seed(check_phrase(phrase.reveal()), passphrase)  # avoids a second Argon2id run
         unlocked = Unlocked(seed, self._clock, keystore.auto_lock_s)
         self._open_keystore(keystore)
@@ -332,17 +337,20 @@ class Wallets:
         return account
 
     def keep_throwaway(self, throwaway: Throwaway, password: Secret[str], label: str) -> WalletAccount:
-        """Create a wallet with all the throwaway accounts, and only then delete those. Raises as ``create`` does."""
+        """Create a wallet with all the throwaway accounts in one write, and only then delete those.
+
+        Raises ChangedFile, and as ``create`` does. No wallet has then been made.
+        """
         selected = self.chosen
-        first = self.create(throwaway.phrase, password, label=label)
-        with self.throwaways.hold():  # another window may have added an account
-            for account in throwaway.accounts[1:]:
-                name = f"{label[:30].strip()} {account.number + 1}"
-                self.keystore.add_account(self._get_unlocked(), name, account.path)
+        with self.throwaways.hold():  # another window may have added an account, or be about to
+            if self.throwaways.is_gone(throwaway) and _find_kept(throwaway, list_quietly(self.keystore.path.parent)):
+                raise ChangedFile("Another window has kept these accounts. Use the password that you chose there.")
+            labels = [f"{label[:30].strip()} {account.number + 1}" for account in throwaway.accounts[1:]]
+            first = self.create(throwaway.phrase, password, label=label, further_labels=labels)
             try:
                 self.throwaways.erase(throwaway, len(throwaway.accounts))
             except StorageError as error:
-                self._on_notice(f"The wallet is stored, but its recovery phrase also remains unencrypted: {error}")
+                self._on_notice(f"{PHRASE_REMAINS}: {_give_reason(error)}. {DELETE_THROWAWAYS}")
         self.reload(selected)
         return first
 
@@ -408,7 +416,7 @@ class Wallets:
             try:
                 self.settings.change("wallet", keystore.path.name)
             except StorageError as error:  # the wallet is open even if the choice cannot be saved
-                self._on_notice(f"The selected wallet could not be saved; another one may open next time: {error}")
+                self._on_notice(f"Another wallet than this one may open next time: {_give_reason(error)}.")
         self.reload(number)
 
     def unlock(self, password: Secret[str]) -> None:
@@ -572,6 +580,18 @@ class Wallets:
         if self.is_locked or self._unlocked is None:
             raise WalletLocked(f"The {self.noun} is locked. Unlock it with its password.")
         return self._unlocked
+
+
+def _give_reason(error: StorageError) -> str:
+    """Return why a later write has failed. The error's own “Nothing was changed” would deny the earlier ones."""
+    from app.run.saves.journal import to_not_stored  # slow import
+
+    return str(to_not_stored(error))
+
+
+def _find_kept(throwaway: Throwaway, wallets: Sequence[WalletSummary]) -> WalletSummary | None:
+    """Return the wallet that has the phrase of some throwaway accounts."""
+    return next((entry for entry in wallets if entry.first_address == throwaway.accounts[0].address), None)
 
 
 def find_signer(account: WalletAccount, accounts: Sequence[WalletAccount]) -> WalletAccount | None:

@@ -10,6 +10,7 @@ import pytest
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.errors import ChangedFile, StorageError, WeakPassword
 from app.base.storage.keystore import Keystore
+from app.base.storage.settings import Settings
 from app.base.storage.throwaway_file import ThrowawayFile
 from app.views.wallet.wallet import Wallets
 from chain.wallet.secret import Secret
@@ -97,14 +98,40 @@ def test_a_failure_while_keeping_deletes_nothing(open_window, tmp_path, monkeypa
     with pytest.raises(WeakPassword):
         wallets.keep_throwaway(wallets.throwaway, Secret("a"), "Main")
 
-    def fail(*_):
+    def fail(*_, **_options):
         raise StorageError("The disk is full.")
 
-    monkeypatch.setattr(Keystore, "add_account", fail)
+    monkeypatch.setattr("app.base.storage.database.write_whole", fail)
     with pytest.raises(StorageError, match="full"):
         wallets.keep_throwaway(wallets.throwaway, PASSWORD, "Main")
     assert (tmp_path / "throwaway.json").read_bytes() == content
-    assert [len(entry.accounts) for entry in open_window().others] == [2]
+    assert not wallets.keystore.exists()
+    assert len(wallets.accounts) == len(open_window().accounts) == 2
+
+
+def test_one_write_keeps_all_accounts_and_no_message_denies_it(open_window, tmp_path, monkeypatch, notices):
+    wallets = open_window()
+    wallets.settings = Settings(tmp_path / "settings.json")
+    addresses = [wallets.add_throwaway().address for _ in range(3)]
+
+    def fill_up(_):
+        if wallets.keystore.exists():
+            raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr(os, "fsync", fill_up)
+    wallets.keep_throwaway(wallets.throwaway, PASSWORD, "Main")
+    assert list_addresses(open_window()) == addresses
+    assert notices == ["Another wallet than this one may open next time: No space left on device."]
+
+
+def test_accounts_that_another_window_has_kept_get_no_second_wallet(open_window):
+    first = open_window()
+    first.take_account()
+    second = open_window()
+    first.keep_throwaway(first.throwaway, PASSWORD, "Main")
+    with pytest.raises(ChangedFile, match="has kept these accounts"):
+        second.keep_throwaway(second.throwaway, PASSWORD, "Main")
+    assert len(second.list_wallets()) == 1
 
 
 def test_a_deletion_covers_only_what_was_confirmed_and_reaches_every_window(open_window, tmp_path, notices):

@@ -19,6 +19,8 @@ from tests.helpers.wallet_player import PASSWORD, PHRASE, keep_account, play, st
 from tests.helpers.wallet_steps import choose, fill
 
 SIZE = (80, 24)
+WRITE = "app.base.storage.throwaway_file.write_whole"
+AT_RISK = "This account will be lost when you quit."
 
 
 @pytest.fixture
@@ -27,12 +29,13 @@ def home(tmp_path, monkeypatch):
     return tmp_path
 
 
+def refuse(path, _):
+    raise StorageError("cannot be written: Read-only file system", path)
+
+
 @pytest.fixture
 def unwritable(monkeypatch):
-    def refuse(path, _):
-        raise StorageError("cannot be written: Read-only file system", path)
-
-    monkeypatch.setattr("app.base.storage.throwaway_file.write_whole", refuse)
+    monkeypatch.setattr(WRITE, refuse)
 
 
 def is_in_journal(content, home):
@@ -124,7 +127,7 @@ def test_a_participant_and_an_audience_have_none(home):
 async def test_without_its_file_the_account_is_offered_on_the_way_out(home):
     async with play(home, SIZE, scenario="quiet") as player:
         await player.press("3", "f")
-        await player.see("This account will be lost when you quit.", "Read-only file system")
+        await player.see(AT_RISK, "Read-only file system")
         for key in "rq":
             await player.press(key)
             await player.see("Keep your throwaway account?")
@@ -135,3 +138,19 @@ async def test_without_its_file_the_account_is_offered_on_the_way_out(home):
         await player.press("enter")
         await store_wallet(player)
         await player.see("[↵] Quit")
+
+
+@pytest.mark.parametrize("is_ended_at_once", [False, True])
+async def test_the_account_is_stored_as_soon_as_there_is_room(home, monkeypatch, is_ended_at_once):
+    monkeypatch.setattr("app.terminal.application.NOTE_EVERY_S", 3600 if is_ended_at_once else 0.1)
+    async with play(home, SIZE, scenario="quiet") as player:
+        with monkeypatch.context() as full_disk:
+            full_disk.setattr(WRITE, refuse)
+            await player.press("3", "f")
+            await player.see(AT_RISK)
+        if is_ended_at_once:
+            await player.app._quit(128 + signal.SIGTERM)
+        else:
+            await player.until(lambda: AT_RISK not in player.text)
+        [stored] = ThrowawayFile(home).read()
+        assert stored.phrase == player.app.wallets.throwaway.phrase
