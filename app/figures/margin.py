@@ -37,7 +37,11 @@ class Margin(msgspec.Struct, frozen=True, kw_only=True):
     """Of the chart."""
     causes: tuple[str, ...]
     """What the parts of a bar stand for, from its foot up."""
-    bars: tuple[tuple[float, ...], ...]
+    bars: tuple[tuple[float, ...], ...] = ()
     """For each stop of the ruler, the height of each cause; none while they are hidden."""
+    cut: tuple[int, ...] = ()
+    """The stops whose bars are higher than the chart."""
+    scale: str = ""
+    """What a cut bar or else the tallest one stands for: “over 4 000 coins”; empty while the bars are hidden."""
     band: Band | None
     ruler: Ruler

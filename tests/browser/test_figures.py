@@ -1,5 +1,6 @@
 """Figures on the web page, over a native lesson. tests/browser/test_pages.py plays some in the built site."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -110,6 +111,28 @@ async def test_labels_stay_inside_their_blocks_on_a_laptop(bridge: Bridge) -> No
     await make_guess(page)
     await expect(page.locator(".blocks-block").first).to_have_text("block 0")
     assert await Player(page, bridge).find_flaws() == []
+
+
+async def test_six_blocks_leave_room_for_the_task_and_the_members(bridge: Bridge) -> None:
+    page = bridge.page
+    await page.set_viewport_size({"width": 360, "height": 640})
+    await bridge.open("need-a-chain")
+    await make_guess(page)
+    await expect(page.locator(".blocks-slot")).to_have_count(6)
+    assert await Player(page, bridge).find_flaws() == []
+
+
+async def test_a_thin_zone_keeps_its_name_and_the_reading_is_the_captions_sum(bridge: Bridge) -> None:
+    page = bridge.page
+    await page.set_viewport_size({"width": 360, "height": 560})
+    await bridge.open("optimistic-rollup")
+    await make_guess(page)
+    await Player(page, bridge).perform(Gesture("size", "22"))
+    share, data = map(float, re.findall(r"\d[\d.]*", await page.inner_text(".figure-caption")))
+    assert share % 1
+    await expect(page.locator(".chart-point b")).to_have_text(f"{share + data:g}")
+    name = await page.get_by_text("cheap enough", exact=True).bounding_box()
+    assert name["y"] + name["height"] < (await page.locator(".chart-plot").bounding_box())["y"]
 
 
 async def test_slanting_arrows_have_heads_too(bridge: Bridge) -> None:

@@ -17,6 +17,7 @@ MIN_CHART_ROWS: Final = 3
 MAX_CHART_ROWS: Final = 8
 GAP: Final = 3
 KNOB: Final = "◂●▸"
+CUT: Final = "▲"
 CAUSE_STYLES: Final = (("█", "bad"), ("▒", "accent"), ("░", "text"))
 
 
@@ -96,7 +97,8 @@ def _draw_bars(sheet: Sheet, margin: Margin, rows: range) -> None:
         sheet.put(0, rows[len(rows) // 2], "?".center(sheet.width), "muted")
         return
     for x in range(sheet.width):
-        tops = [height * len(rows) for height in accumulate(margin.bars[_find_stop(sheet, margin, x)])]
+        stop = _find_stop(sheet, margin, x)
+        tops = [height * len(rows) for height in accumulate(margin.bars[stop])]
         for level, y in enumerate(rows):
             filled = min(1, tops[-1] - level)
             if filled > 0:
@@ -106,6 +108,8 @@ def _draw_bars(sheet: Sheet, margin: Margin, rows: range) -> None:
                 elif filled < 1 / 2:  # a partial block is solid, and would style like the first cause
                     glyph = "_"
                 sheet.put(x, y, glyph, pen)
+        if stop in margin.cut:
+            sheet.put(x, rows[-1], CUT, "text")
 
 
 def _draw_ruler(sheet: Sheet, margin: Margin, y: int) -> None:
@@ -119,7 +123,10 @@ def _draw_ruler(sheet: Sheet, margin: Margin, y: int) -> None:
     else:
         sheet.put(knob, y, "●", "yours")
     after = sheet.put(0, y + 2, f"{ruler.label}  ", "muted")
-    sheet.put(after, y + 2, ruler.text, "yours")
+    after = sheet.put(after, y + 2, ruler.text, "yours")
+    scale = f"{CUT} {margin.scale}" if margin.cut else margin.scale
+    if after + len(scale) < sheet.width:
+        sheet.put(sheet.width - len(scale), y + 2, scale, "muted")
     sheet.mark_scale((0, y - 1, sheet.width, 3), ruler.id, lambda x, _: _find_stop(sheet, margin, x))
 
 

@@ -1,5 +1,6 @@
 import pytest
 
+from app.base.formatting import format_count
 from app.course.conditions import evaluate
 from app.course.gestures import build_moment, commit, touch
 from app.terminal.figures import tally
@@ -57,6 +58,18 @@ def test_more_caution_lets_no_new_thief_through_and_the_band_waits_for_the_commi
     assert margin.bars
     assert margin.band is None
     assert f"{len(hits[1])} got through" in read(draw(tally, get_figure(run)))
+
+
+def test_a_bar_that_is_cut_off_has_a_mark_and_a_scale():
+    figure = get_figure(begin(SHOP))
+    assert figure.margin.cut == (0, 1, 2)  # 2 000 less 200 for each block
+    assert f"▲ over {format_count(1500)}" in read(draw(tally, figure))
+    assert "▲▲▲" in read(draw(tally, figure))
+
+
+def test_the_slope_towards_the_lower_end_stays_whole():
+    margin = get_figure(begin(SHOP.replace('cost = "10"', 'cost = "17"'))).margin
+    assert margin.cut == (0, 1)
 
 
 def test_a_prediction_shows_its_outcome_only_after_the_commit():

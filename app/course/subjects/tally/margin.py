@@ -26,6 +26,8 @@ from chain.wording import quote_value
 MAX_STOPS: Final = 61
 CHART_TOP: Final = 2.5
 """Bars are cut off at this multiple of the limit, or the first ones would flatten all others."""
+MAX_CHART_TOP: Final = 4
+"""The chart grows up to this multiple, so that the slope towards its lower end stays whole."""
 Words = Annotated[str, Meta(max_length=40)]
 Size = Annotated[int, Meta(ge=0, le=10**12)]
 
@@ -88,6 +90,14 @@ class Survey(NamedTuple):
     limit: float
     sensible: range
     """Indexes into the values."""
+
+    @property
+    def top(self) -> float:
+        """The loss that fills the chart's height."""
+        averages = [trial.average for trial in self.trials]
+        lower_end = min(averages[0], averages[-1], MAX_CHART_TOP * self.limit)
+        highest_shown = max(CHART_TOP * self.limit, lower_end)
+        return min(max(averages), highest_shown) or 1
 
 
 _get_surveys: Final = per_world(dict[Hashable, Survey])
@@ -176,10 +186,11 @@ class Subject(BaseSubject, frozen=True):
             crowds=tuple(crowd for crowd, _ in drawn),
             title="Average loss",
             causes=(*(cases.cause for cases in self.crowds), *([self.price_cause] if self.price else [])),
-            bars=_build_bars(survey) if moment.shows_outcome else (),
             band=band,
             ruler=replace(ruler, text=text),
         )
+        if moment.shows_outcome:
+            margin = self._add_bars(margin, survey)
         return TallyFigure(
             sentence=caption.sentence,
             tags=caption.tags,
@@ -189,6 +200,12 @@ class Subject(BaseSubject, frozen=True):
             line=Line(0, ""),
             margin=margin,
         )
+
+    def _add_bars(self, margin: Margin, survey: Survey) -> Margin:
+        top = survey.top
+        cut = tuple(stop for stop, trial in enumerate(survey.trials) if trial.average > top)
+        scale = f"{'over' if cut else 'up to'} {self._format_loss(top)}"
+        return replace(margin, bars=_build_bars(survey), cut=cut, scale=scale)
 
     def _draw_crowd(self, moment: Moment, number: int, risks: Sequence[Risk]) -> tuple[Crowd, float]:
         """Return a crowd, and what it costs this time."""
@@ -287,7 +304,7 @@ def _draw_lots(seed: int, step: str, crowd: int, count: int) -> list[tuple[int, 
 
 
 def _build_bars(survey: Survey) -> tuple[tuple[float, ...], ...]:
-    top = min(max(trial.average for trial in survey.trials), CHART_TOP * survey.limit) or 1
+    top = survey.top
     return tuple(
         tuple(round(average / max(top, trial.average), 3) for average in trial.averages) for trial in survey.trials
     )

@@ -25,7 +25,7 @@ export function Chart(figure, hands) {
   return h(
     "div",
     { class: classes("chart-figure", count && "with-count", !zone && "without-zone"), style: vars({ letters }) },
-    h("div", { class: "chart-title" }, yAxis.label),
+    h("div", { class: "chart-title" }, h("span", null, yAxis.label), zone?.label && ZoneName(zone.label)),
     h(
       "div",
       { class: "chart-plot" },
@@ -57,13 +57,12 @@ function Level(/** @type {Tick} */ { position, label }, name = "") {
   return h("div", { class: classes("chart-level", name), style: vars({ y: position }) }, h("span", null, label));
 }
 
-function Zone(/** @type {NonNullable<ChartFigure["zone"]>} */ { label, edge, is_below: isBelow }) {
-  return h(
-    "div",
-    { class: classes("chart-zone", !isBelow && "above"), style: vars({ y: edge.position }) },
-    label && h("span", null, label),
-  );
+function Zone(/** @type {NonNullable<ChartFigure["zone"]>} */ { edge, is_below: isBelow }) {
+  return h("div", { class: classes("chart-zone", !isBelow && "above"), style: vars({ y: edge.position }) });
 }
+
+/** It stands above the plot, since a zone may be thin, and the knob can be anywhere in it. */
+const ZoneName = (/** @type {string} */ label) => h("b", { class: "chart-zone-name" }, label);
 
 function Guide(/** @type {ChartFigure["guides"][0]} */ guide) {
   const { id, label, state, position, is_vertical: isVertical, is_labelled_left: isLeft } = guide;

@@ -16,6 +16,8 @@ export interface MarginModel {
   title: string;
   causes: string[];
   bars: number[][];
+  cut: number[];
+  scale: string;
   band: { label: string; first: number; last: number } | null;
   ruler: RulerModel;
 }

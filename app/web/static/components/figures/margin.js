@@ -9,7 +9,7 @@ import { Ruler } from "./ruler.js";
 const SHAPES = { 1: 4, 2: 1 };
 
 export function Margin(/** @type {MarginModel} */ margin, /** @type {import("./model.js").Hands} */ hands) {
-  const { crowds, title, causes, ruler } = margin;
+  const { crowds, title, causes, cut, scale, ruler } = margin;
   return h(
     "div",
     { class: "margin-figure" },
@@ -26,6 +26,7 @@ export function Margin(/** @type {MarginModel} */ margin, /** @type {import("./m
         { class: "margin-legend" },
         h("b", null, `${title}:`),
         causes.map((cause, index) => h("span", null, h("i", { class: `margin-cause-${index}` }), cause)),
+        scale && h("span", null, cut.length > 0 && h("i", { class: "margin-cut" }), scale),
       ),
       Chart(margin),
       Ruler(hands, ruler),
@@ -51,7 +52,7 @@ function Cases(/** @type {Crowd} */ { id, label, note, sizes, hits, outcome, wor
   );
 }
 
-function Chart(/** @type {MarginModel} */ { bars, band, ruler }) {
+function Chart(/** @type {MarginModel} */ { bars, cut, band, ruler }) {
   const { stops, position } = ruler;
   const { first, last } = band ?? { first: 0, last: 0 };
   const drawBar = (heights, stop) =>
@@ -59,6 +60,7 @@ function Chart(/** @type {MarginModel} */ { bars, band, ruler }) {
       "div",
       { class: classes("margin-bar", stop === position && "chosen") },
       heights.map((height, index) => height > 0 && h("i", { class: `margin-cause-${index}`, style: vars({ height }) })),
+      cut.includes(stop) && h("i", { key: "cut", class: "margin-cut" }),
     );
   return h(
     "div",
