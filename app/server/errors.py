@@ -13,12 +13,12 @@ from starlette.exceptions import HTTPException
 from starlette.requests import Request
 
 from app.base.crash_report import OUT_OF_MEMORY
-from app.base.formatting import to_sentence
+from app.base.formatting import plural, to_sentence
 from app.base.storage.errors import MissingFile, StorageError
 from app.base.storage.paths import get_home
 from app.run.advice import explain_mistake
 from app.run.saves.journal import NotStored
-from chain.errors import ChainroomError, InvalidAddress, InvalidInput, RuleBroken, SimulationFailed
+from chain.errors import ChainroomError, CommandRefused, InvalidAddress, InvalidInput, RuleBroken, SimulationFailed
 
 
 class Refusal(InvalidInput):
@@ -29,6 +29,16 @@ class Refusal(InvalidInput):
     def __init__(self, field: str, sentence: str) -> None:
         super().__init__(field, "", "")
         self.args = (sentence,)
+
+
+class FewAnswers(CommandRefused):
+    """A drill would close with so few answers that the teacher has to decide about them first."""
+
+    def __init__(self, drill_id: str, story: str, count: int) -> None:
+        few = f"Only {plural(count, 'student has', 'students have')} answered this drill on a phone: “{story}”"
+        choice = "Its totals may give away who signed. Show them in the report, or discard the answers from phones?"
+        super().__init__("command/few-answers", f"{few}\n\n{choice}")
+        self.drill_id = drill_id
 
 
 class Problem(BaseModel):
@@ -108,6 +118,9 @@ async def handle_error(request: Request, error: Any) -> JSONResponse:
             "; ".join(f"{problem['loc'][-1]}: {problem['msg']}" for problem in problems),
             field=names[-1] if names else "",
         )
+    if isinstance(error, FewAnswers):
+        problem = Problem(status=409, rule=error.rule, detail=error.message)
+        return JSONResponse(problem.model_dump() | {"drill": error.drill_id}, problem.status)
     if isinstance(error, RuleBroken):
         return build_error(409, error.message, error.rule, field=await _find_field(request, error))
     if isinstance(error, SimulationFailed):

@@ -1,6 +1,7 @@
 """Let a class join the open run from within the program."""
 
 import asyncio
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -221,6 +222,9 @@ class _SessionLink:
 
     async def _move_class(self, opened: Session) -> None:
         """Take the class along into the teacher's own run or a lesson."""
+        from app.server.classroom.stage import end_drill
+        from app.server.errors import FewAnswers
+
         room = self._room
         is_for_class = opened.is_lesson or opened.tag.id == room.keeper.record.network
         if opened.tag.is_visit and (opened is self._rejected or not is_for_class):
@@ -245,6 +249,9 @@ class _SessionLink:
             room.lessons.own = left
         elif not opened.is_lesson:
             room.questions.close()
+        if opened.is_lesson and opened.tag.family != left.tag.family:
+            with suppress(FewAnswers):  # the drill then stays, until the teacher decides on their page
+                end_drill(room)
         self._app.futures = [future for future in self._app.futures if future is not opened]
         self._share(larger)
         room.open(larger, "Another run has been opened, or this one was rewound.")

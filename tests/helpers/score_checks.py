@@ -63,8 +63,9 @@ def _check_csv(text: str, sheet: ScoreSheet) -> None:
     header, *rows = csv.reader(io.StringIO(text))
     titles = [*(vote.question.ask for vote in sheet.list_questions()), *sheet.list_steps()]
     numbered = [f"{number}. {title}" for number, title in enumerate(titles, 1)]
-    if titles and not sheet.list_reported():
-        compare("CSV questions", [*dict.fromkeys(row[0] for row in rows)], numbered)
+    if (titles or header[0] == "Question") and not sheet.list_reported():
+        questions = (row[0] for row in rows if not row[0].startswith("Drill "))
+        compare("CSV questions", [*dict.fromkeys(questions)], numbered)
         return
     shown = [[_drop_number(name), points, *answers] for name, points, _, _, *answers in rows]
     expected = [_build_csv_row(sheet, student) for student in sheet.list_reported()]

@@ -1,4 +1,4 @@
-"""The totals of a class's revealed scam drills, which are the part ``drills`` of its record."""
+"""The totals of a class's closed scam drills, which are the part ``drills`` of its record."""
 
 from collections import Counter
 from dataclasses import dataclass, replace

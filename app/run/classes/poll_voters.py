@@ -1,7 +1,12 @@
 """Who has voted in the poll that is open, so that nobody votes twice after a restart.
 
 This can't be in the class's record: compared with its backup, that would show a voter together with their vote. So it
-is a file of its own, which is overwritten, and removed when the poll closes. It has only the ids of students.
+is a file of its own, which is overwritten, and removed when the poll closes. It has only the ids of students,
+sorted, since the last one would be the voter whom the backup lacks.
+
+Two files can't be written in one step. This one follows the record, and a vote is confirmed after both. If a kill comes
+in between, there are not as many voters as votes. Nobody's vote is then called counted, and the teacher is told to ask
+again.
 """
 
 from collections.abc import Mapping, Sequence

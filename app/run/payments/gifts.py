@@ -5,12 +5,17 @@ In a split, the faucet can sign one nonce on both sides, and only one of these g
 
 from typing import Final
 
-from app.run.blocks.heads import get_canonical, get_finalized
+from app.run.blocks.heads import get_canonical, get_finalized, get_node_head
 from app.run.blocks.index import get_including_block, get_index
+from app.run.payments.repeating import is_nonce_used
 from chain.consensus.block_tree import BlockRecord
+from chain.node.transaction_records import TransactionRecord
+from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
-from chain.units import Address, TimeUs
+from chain.units import Address, NodeId, TimeUs
 
+GIFT_TRIES: Final = 10
+"""Requests for one gift after which a class gives up, since a network may refuse the faucet for good."""
 SETTLED_DEPTH: Final = 6
 """Blocks after which a gift's fate counts as settled. Finality can take a hundred, as under proof of stake."""
 
@@ -23,16 +28,23 @@ def get_settled(world: World, at_us: TimeUs) -> BlockRecord:
     return head.get_ancestor(height) if height > final.height else final
 
 
-def can_get_gift(world: World, address: Address, at_us: TimeUs, *, among_first: int | None = None) -> bool:
-    """Return whether a gift to an account is in the chain, or can still get in. By default, all its gifts count."""
-    faucet = world.faucet.address
+def is_agreed(world: World, block: BlockRecord) -> bool:
+    """Return whether all nodes that are switched on have a block in their chain."""
+    online = (NodeId(node) for node in range(world.node_count) if world.network.links.is_online(node, world.now_us))
+    return all(is_ancestor(world, block, get_node_head(world, node, world.now_us)) for node in online)
+
+
+def is_lost(world: World, gift: TransactionRecord, at_us: TimeUs) -> bool:
+    """Return whether a gift is not in the chain, and can no longer get in."""
+    if get_including_block(world, gift, at_us) is not None:
+        return False
     settled = get_settled(world, at_us)
-    next_nonce = world.ledger.state(settled.hash).get_account(faucet).nonce
-    expired_us = settled.published_us - world.ledger.parameters.expiry_us
-    head = get_canonical(world, at_us)
-    gifts = [payment for payment in get_index(world).get_payments(address, at_us) if payment.signed.sender == faucet]
-    for gift in gifts[:among_first]:
-        is_open = gift.signed.transaction.nonce >= next_nonce and gift.submitted_us > expired_us
-        if is_open or get_including_block(world, gift, at_us, head) is not None:
-            return True
-    return False
+    is_expired = gift.submitted_us <= settled.published_us - world.ledger.parameters.expiry_us
+    return is_expired or is_nonce_used(world, gift.signed, settled)
+
+
+def can_get_gift(world: World, address: Address, at_us: TimeUs) -> bool:
+    """Return whether a gift to an account is in the chain, or can still get in."""
+    payments = get_index(world).get_payments(address, at_us)
+    gifts = (payment for payment in payments if payment.signed.sender == world.faucet.address)
+    return any(not is_lost(world, gift, at_us) for gift in gifts)

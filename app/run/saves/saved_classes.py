@@ -1,8 +1,8 @@
 """Finds the runs that the record of a class refers to, and continues the class in them."""
 
-from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import NamedTuple
 
 from msgspec.structs import replace
@@ -12,23 +12,24 @@ from app.base.storage.installation import name_command
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import SaveDocument, Saves
 from app.run.bookmarks import Bookmarks
+from app.run.classes.growing import Regrowth
 from app.run.classes.landmarks import passes_landmark
 from app.run.classes.links import find_class, join_class
 from app.run.classes.migration import find_class_of, migrate
 from app.run.classes.record import ClassRecord, check_is_free
-from app.run.payments.gifts import can_get_gift
 from app.run.saves.last_run import CLASS_NODES, build_document, continue_state, save_killed
 from app.run.saves.starting import build_session
 from app.run.saves.states import SavedState, list_states
 from app.run.session import Session
 from app.run.tag import NO_LINK, is_lesson
 from app.run.work import has_commands
-from chain.errors import ChainroomError, CommandRefused, InvalidReplay, InvalidScenario, InvalidTransaction
+from chain.errors import ChainroomError, InvalidReplay, InvalidScenario
+from chain.replay import Bookmark
 from chain.rules_version import RULES_VERSION
 from chain.scenario import Scenario, apply_settings, build, convert_scenario
-from chain.simulation.commands import RequestCoins, SubmitTransaction, TakeNode
+from chain.simulation.commands import CommandEntry, SubmitTransaction, TakeNode
 from chain.simulation.simulation import Simulation
-from chain.units import Address, Span
+from chain.units import Span
 
 
 def name_serve(saves: Saves, *words: str) -> str:
@@ -168,40 +169,43 @@ def seat_class(session: Session, record: ClassRecord, nodes: int = 0) -> Session
     return session
 
 
-def grow(session: Session, count: int, *, adds_seats: bool = False) -> Session:
-    """Return a copy of a run with room for more people, which repeats all commands.
+def grow(session: Session, count: int) -> Session:
+    """Return the run of ``prepare_growth``. Raises InvalidScenario."""
+    return prepare_growth(session, count)()
 
-    It has more nodes, or with ``adds_seats`` more seats, as has a run with seats. Raises InvalidScenario.
+
+def prepare_growth(session: Session, count: int, *, adds_seats: bool = False) -> Callable[[], Session]:
+    """Return a function for any thread that builds a copy of a run with room for more people, and all its commands.
+
+    The copy has more nodes, or with ``adds_seats`` more seats, as has a run with seats. Raises InvalidScenario.
     """
-    key = "seats" if adds_seats or session.simulation.world.setup.seats else "network.nodes"
-    run = _rebuild(session.simulation, f"{key}={count}")
-    larger = Session(run, session.speed, session.is_playing, bookmarks=Bookmarks(session.bookmarks))
-    larger.tag = replace(session.tag.derive(), save=NO_LINK)  # not even its past is that of the save
-    larger.class_name = session.class_name
-    larger.go_live()
-    return larger
-
-
-def _rebuild(run: Simulation, setting: str) -> Simulation:
+    run = session.simulation
     assert isinstance(run.scenario, Scenario)
-    end_us = run.now_us
-    scenario = apply_settings(run.scenario, [setting])
-    larger = build(scenario, run.seed, rules_version=run.rules_version)
-    members = {entry.command.address for entry in run.log if isinstance(entry.command, TakeNode)}
-    requests = Counter[Address]()
-    for entry in [*run.log]:
-        larger.run_until(Span(entry.time_us))
-        if isinstance(entry.command, RequestCoins) and entry.command.address in members:
-            address = Address(entry.command.address)
-            earlier = requests[address]
-            requests[address] += 1
-            is_repair = earlier > 0 and not can_get_gift(run.world, address, larger.now_us, among_first=earlier)
-            if is_repair and can_get_gift(larger.world, address, larger.now_us):  # nothing was lost in this network
-                continue
-        with suppress(CommandRefused, InvalidTransaction):  # other nodes find the blocks, at other times
-            larger.submit(entry.command)
-    larger.run_until(Span(end_us))
-    return larger
+    key = "seats" if adds_seats or run.world.setup.seats else "network.nodes"
+    copy = build(apply_settings(run.scenario, [f"{key}={count}"]), run.seed, rules_version=run.rules_version)
+    repeat: Callable[[], list[Bookmark]] = partial(_repeat_exactly, copy, [*run.log], run.now_us)
+    if key != "seats":
+        repeat = Regrowth(run, copy).repeat_all
+
+    def finish() -> Session:
+        bookmarks = sorted([*session.bookmarks, *repeat()], key=lambda bookmark: bookmark.time_us)
+        larger = Session(copy, session.speed, session.is_playing, bookmarks=Bookmarks(bookmarks))
+        larger.tag = replace(session.tag.derive(), save=NO_LINK)  # not even its past is that of the save
+        larger.class_name = session.class_name
+        larger.go_live()
+        return larger
+
+    return finish
+
+
+def _repeat_exactly(copy: Simulation, log: Sequence[CommandEntry], end_us: int) -> list[Bookmark]:
+    """Repeat commands on the same nodes, where all happens as it did, and so no payment is left behind."""
+    for entry in log:
+        copy.run_until(Span(entry.time_us))
+        with suppress(ChainroomError):
+            copy.submit(entry.command)
+    copy.run_until(Span(end_us))
+    return []
 
 
 def open_class(

@@ -118,6 +118,8 @@ class Bait(BaseModel):
     """How many have signed and rejected it, once that is revealed."""
     answers: dict[str, DrillAnswer] = Field(default={}, exclude=True)
     """By student id, in the order in which they were given."""
+    shows_few: bool | None = Field(default=None, exclude=True)
+    """Whether the teacher wants the present answers in the totals although they are few. None until that is decided."""
 
     @property
     def has_answers(self) -> bool:
@@ -137,11 +139,17 @@ class Bait(BaseModel):
 
     def answer(self, student: Student, *, signs: bool) -> None:
         """Note a student's answer, unless they have already given one."""
-        self.answers.setdefault(student.id, DrillAnswer(signs, student.joined_ms))
+        if student.id not in self.answers:
+            self.answers[student.id] = DrillAnswer(signs, student.joined_ms)
+            self.shows_few = None
 
     def _list_first_answers(self, roster: Roster) -> dict[str, DrillAnswer]:
         """Return one answer for each person, even if the teacher has since combined two entries of the roster."""
         return {roster.resolve_id(student_id): answer for student_id, answer in reversed(self.answers.items())}
+
+    def count_phones(self, roster: Roster) -> int:
+        """Return how many have answered on a phone."""
+        return len(self._list_first_answers(roster))
 
     def count(self, roster: Roster) -> tuple[int, int]:
         """Return how many have signed and rejected it, including those who have left."""

@@ -1,6 +1,7 @@
 """Writes the record of the class that a host serves, whenever it has changed.
 
 The host writes the record before the journal. So after a kill the record may be ahead of the run, but never behind it.
+The voters of an open poll come between the two (app/run/classes/poll_voters.py).
 """
 
 import secrets
@@ -16,6 +17,7 @@ from app.run.classes.edit_clock import EditClock
 from app.run.classes.landmarks import find_landmark
 from app.run.classes.links import find_class, join_class
 from app.run.classes.migration import name_beginning
+from app.run.classes.poll_voters import PollVoters, Voters
 from app.run.classes.record import (
     MERGEABLE,
     SETTINGS,
@@ -86,6 +88,10 @@ class RecordKeeper:
         """Whether the class has a file, or gets one even before anything has happened in it."""
         self.record = stored or self._begin()
         """The class when it was last looked at."""
+        self.poll_voters = PollVoters(host.saves.directory, self.record.id)
+        self.list_poll_voters: Callable[[], Voters] = dict
+        self._voters = self.poll_voters.stored
+        """Those whose votes ``record`` has."""
         self.clock = EditClock(self.record.edited_ms)
         self._counted = _read_work(self.record)
         self._counted_network = _read_network_work(self._session)
@@ -103,6 +109,7 @@ class RecordKeeper:
     def _update(self) -> None:
         """Take the class as it is now. Nothing in the new record is changed later, so a thread can write it."""
         built = self._build(self.record)
+        self._voters = self.list_poll_voters()
         edited = [key for key in SETTINGS if built.controls.get(key) != self.record.controls.get(key)]
         settings_ms = built.settings_ms | {key: self.clock.tick() for key in edited}
         self.record = replace(built, settings_ms=settings_ms, edited_ms=self.clock.latest_ms)
@@ -167,6 +174,7 @@ class RecordKeeper:
         """Have the record written again, since the journal has vanished. If both have, so has the whole folder."""
         self._written = None
         if not get_path(self._host.saves, self.record.id).exists():
+            self.poll_voters.stored = {}
             self._rewrites = [self._release, *self.list_rewrites()]  # the lock's file is gone, too
 
     def prepare(self, *, is_leaving: bool = False) -> None:
@@ -207,7 +215,7 @@ class RecordKeeper:
     @property
     def is_behind(self) -> bool:
         """Whether ``write`` has something to do."""
-        return self._pending is not None or bool(self._rewrites)
+        return self._pending is not None or bool(self._rewrites) or self._voters != self.poll_voters.stored
 
     def write(self) -> None:
         """Write what was prepared. Any thread can do this. Raises StorageError."""
@@ -219,6 +227,7 @@ class RecordKeeper:
             write_record(self._host.saves, self._pending)
             self._written = self._pending
             self._pending = None
+        self.poll_voters.store(self._voters)
 
     def close(self) -> None:
         """Let other programs have the class. Nothing more is written."""

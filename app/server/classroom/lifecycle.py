@@ -15,6 +15,7 @@ from app.run.saves.saved_classes import name_serve
 from app.run.session import Session
 from app.server.classroom.controls import SavedClass
 from app.server.classroom.room import Classroom
+from app.server.classroom.stage import end_all_drills, list_drills
 from app.server.classroom.steps import build_network, load_own_run
 from chain.errors import ChainroomError
 
@@ -39,9 +40,12 @@ def invite_class(room: Classroom, *, is_resumed: bool = False) -> None:
 
 
 def set_ended(room: Classroom, is_ended: bool) -> None:
-    """End a class, or continue it. A lesson starts its clock itself."""
+    """End a class, or continue it. A lesson starts its clock itself. Raises FewAnswers."""
     if is_ended != room.controls.is_ended:
+        if is_ended:
+            end_all_drills(room)
         room.controls.is_ended = is_ended
+        room.time_question()
         if is_ended and room.question is not None and room.questions.is_open_poll(room.question):
             room.questions.close()  # or the last report would lack its totals
         room.host.session.is_playing = not is_ended and room.get_progress() is None
@@ -50,6 +54,9 @@ def set_ended(room: Classroom, is_ended: bool) -> None:
 async def begin_class(room: Classroom, name: str) -> None:
     """Save the class, and replace it with a new one. Raises CommandRefused, StorageError."""
     session = await asyncio.to_thread(build_network, room.host.world.seat_count)
+    if any(bait.result is None for bait in list_drills(room)):  # their answers are only in memory
+        await room.host.check_leaving()
+        end_all_drills(room)
     await room.host.leave()
     _replace_class(room, session, name)
     await room.host.store()
@@ -90,7 +97,7 @@ async def delete_class(room: Classroom) -> None:
     files = _find_files(room, known)
     room.members.accounts.keys.remove(files.addresses)
     erase_files(host.saves, files.paths)
-    room.poll_voters.store({})
+    room.keeper.poll_voters.store({})
     host.session.given_up = Request.DELETE
     room.keeper.close()
     with suppress(StorageError):

@@ -13,11 +13,10 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.run.blocks.heads import get_node_head
 from app.run.blocks.index import get_index
 from app.run.classes.record import ClassRecord
 from app.run.classes.students import Removal, Student
-from app.run.payments.gifts import can_get_gift, get_settled
+from app.run.payments.gifts import GIFT_TRIES, can_get_gift, get_settled, is_agreed
 from app.run.saves.journal import NotStored
 from app.run.session import Session
 from app.server.authentication import Authenticator, Grant
@@ -36,13 +35,10 @@ from chain.consensus.block_tree import BlockRecord
 from chain.errors import CommandRefused, InvalidTransaction
 from chain.simulation.commands import LeaveNode, RequestCoins, TakeNode, TurnByzantine
 from chain.simulation.double_spend_attack import get_people
-from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
 from chain.units import COIN, Address, NodeId
 
 WELCOME: Final = 100 * COIN
-GIFT_TRIES: Final = 10
-"""Requests for one account after which the class gives up, since a network may refuse the faucet for good."""
 NAMES_PER_DEVICE: Final = 5
 """Enough for a shared tablet. Each new name gets coins, so leaving and joining must not go on forever."""
 _IN_CLASS: Final = "~"
@@ -79,12 +75,6 @@ def _send_gift(session: Session, node: int, address: Address) -> None:
         with suppress(CommandRefused, InvalidTransaction):  # if the faucet is busy, the teacher can give coins
             session.submit(RequestCoins(giver, address, WELCOME * world.setup.ledger.gwei))
             return
-
-
-def _is_agreed(world: World, block: BlockRecord) -> bool:
-    """Return whether all nodes that are switched on have a block in their chain."""
-    online = (NodeId(node) for node in range(world.node_count) if world.network.links.is_online(node, world.now_us))
-    return all(is_ancestor(world, block, get_node_head(world, node, world.now_us)) for node in online)
 
 
 def seat_members(session: Session, students: Sequence[Student]) -> None:
@@ -285,13 +275,13 @@ class Members:
         if not (_has_been_here(session, address) or has_staged_blocks(session.simulation)):
             _send_gift(session, node, address)
 
-    def link(self, earlier: Student, student: Student) -> None:
-        """Record that two students are the same person, who gets the earlier account if that is possible.
+    def link(self, earlier: Student, student: Student, *, returns_account: bool) -> None:
+        """Record that two students are the same person, who may get the earlier account back.
 
         The earlier entry then has the account that is given up, so that no newcomer gets it. The host must have
         settled. Raises CommandRefused.
         """
-        if student.node is not None and self.accounts.can_return(earlier, student):
+        if student.node is not None and returns_account:
             address = self.accounts.get_address(earlier)
             restored = replace(student, address=address, key_name=self._roster.get_key_names()[address])
             self._take_node(restored, student.node)
@@ -313,7 +303,7 @@ class Members:
             return
         self._checked_block = settled
         owed = [owner for owner in world.tables.owners.values() if not can_get_gift(world, owner.address, world.now_us)]
-        if not owed or not _is_agreed(world, settled):
+        if not owed or not is_agreed(world, settled):
             return
         commands = (entry.command for entry in session.simulation.log)
         tries = Counter(command.address for command in commands if isinstance(command, RequestCoins))

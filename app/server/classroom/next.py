@@ -12,10 +12,10 @@ from app.run.attacks.war_game import compute_scores
 from app.run.classes.rounds import ONLY_VOTES, Round
 from app.server.actions import name_action, perform_action
 from app.server.classroom.bait import Bait
+from app.server.classroom.closing_drills import reveal_drill
 from app.server.classroom.progress import ClassProgress
-from app.server.classroom.revealed_drills import reveal_drill
 from app.server.classroom.room import Classroom
-from app.server.classroom.stage import end_war_game, get_part, get_plan, get_stage, go_to_part
+from app.server.classroom.stage import end_drill, end_war_game, get_part, get_plan, get_stage, go_to_part
 from app.server.classroom.steps import (
     ask_review,
     demonstrate_step,
@@ -129,7 +129,7 @@ def _find_drill_move(room: Classroom, bait: Bait) -> NextMove:
         reveal_drill(room, bait)
 
     async def close() -> None:
-        room.drill.bait = None
+        end_drill(room)
 
     if bait.result is None:
         return NextMove("Show how many signed", reveal)

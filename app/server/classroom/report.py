@@ -1,4 +1,4 @@
-"""The report of a class: each student's results and the questions' votes, as HTML or CSV. The page also has drills."""
+"""The report of a class: each student's results and the totals of questions and drills, as HTML or CSV."""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -13,9 +13,9 @@ from app.run.attacks.war_game import describe_winner
 from app.run.classes.rounds import VERDICTS, Round
 from app.run.classes.scoring import ScoredQuestion
 from app.run.csv_export import build_csv, make_harmless
+from app.server.classroom.closing_drills import list_revealed
 from app.server.classroom.pages import find_game_end
 from app.server.classroom.questions import ClassQuestion
-from app.server.classroom.revealed_drills import list_revealed
 from app.server.classroom.room import Classroom
 from app.server.classroom.scores import PersonResult, describe_class_score, list_results
 from app.server.classroom.stage import get_plan
@@ -24,6 +24,7 @@ from chain.simulation.world import World
 
 TICKS: Final = {True: "✓", False: "✗"}
 NO_ANSWER: Final = "–"
+DRILL_ANSWERS: Final = ("Signed", "Rejected")
 COLUMNS_PER_TABLE: Final = 15
 """So many fit beside a long name on a printed page."""
 LEGEND: Final = (
@@ -163,11 +164,11 @@ def _list_totals(result: PersonResult, labels: dict[str, str]) -> list[str]:
 async def build_report_csv(room: Classroom) -> str:
     """Return a row for each student, with a column for each round and judged step. A poll's column is empty.
 
-    Without students, as with a projector alone, it has the questions' totals instead.
+    Without students, as with a projector alone, it has the totals of questions and drills instead.
     """
     _, headings, results, columns = await _build_report(room)
-    if columns and not results:
-        return _build_totals_csv(columns)
+    if not results and (totals := _list_all_totals(room, columns)):
+        return _build_totals_csv(totals)
     labels = _label_students(results, marks_absent=False)
     headings += [f"{number}. {column.title}" for number, column in enumerate(columns, 1)]
     rows = []
@@ -177,13 +178,22 @@ async def build_report_csv(room: Classroom) -> str:
     return build_csv([make_harmless(heading) for heading in headings], rows)
 
 
-def _build_totals_csv(columns: Sequence[_Column]) -> str:
+def _list_all_totals(room: Classroom, columns: Sequence[_Column]) -> dict[str, list[_Total]]:
+    """Return the totals of each question and then of each drill, by a numbered title."""
+    totals = {f"{number}. {column.title}": column.totals for number, column in enumerate(columns, 1)}
+    for number, drill in enumerate(list_revealed(room), 1):
+        counts = zip(DRILL_ANSWERS, drill.count(room.roster), strict=True)
+        totals[f"Drill {number}. {drill.story}"] = [_Total(answer, votes, is_right=False) for answer, votes in counts]
+    return totals
+
+
+def _build_totals_csv(totals: dict[str, list[_Total]]) -> str:
     rows = []
-    for number, column in enumerate(columns, 1):
-        for answer, votes, is_right in column.totals:
+    for title, answers in totals.items():
+        for answer, votes, is_right in answers:
             count = "" if votes is None else str(votes)
             mark = "yes" if is_right else ""
-            cells = f"{number}. {column.title}", answer, count, mark
+            cells = title, answer, count, mark
             rows.append([make_harmless(cell) for cell in cells])
     return build_csv(["Question", "Answer", "Votes", "Right answer"], rows)
 
@@ -215,9 +225,9 @@ async def build_report_page(room: Classroom) -> str:
 
 
 def _draw_drills(room: Classroom) -> Iterator[str]:
-    """Yield the totals of each revealed drill. Those of an open one would show how each student answers."""
+    """Yield the totals of each closed drill. Those of an open one would show how each student answers."""
     for drill in list_revealed(room):
-        counts = dict(zip(("Signed", "Rejected"), drill.count(room.roster), strict=True))
+        counts = dict(zip(DRILL_ANSWERS, drill.count(room.roster), strict=True))
         table = _draw_counts("Answer", counts)
         yield f"<section><h3>“{escape(drill.story)}”</h3>{table}<p>{escape(drill.moral)}</p></section>"
 

@@ -13,6 +13,7 @@ from app.run.attacks.war_game import PRICES, compute_scores, get_team
 from app.run.classes.rounds import Round
 from app.server.actions import HEAL_EVERYTHING, perform_action, perform_commands
 from app.server.classroom.bait import Bait
+from app.server.classroom.closing_drills import close_drills
 from app.server.classroom.lessons import LeftLesson
 from app.server.classroom.plans import (
     SCENE_CONTROLS,
@@ -66,7 +67,7 @@ class StageState(BaseModel):
     questions: dict[int, str] = {}
     """The ids of the rounds that parts have asked, by position."""
     drills: dict[int, Bait] = {}
-    """The drills that the class has left, by position."""
+    """The drills of the parts that the class has left, by position. Those without a result are still open."""
     scene: PlanScene | Literal["heading"] = "lobby"
     timetable: Timetable = Timetable()
     podium_us: int | None = None
@@ -191,11 +192,54 @@ def describe_outline(room: Classroom) -> OutlineModel | None:
     return OutlineModel(title=plan.title, parts=parts, position=stage.position, notes=notes, time=time)
 
 
+def _build_drill(part: PlanPart | None) -> Bait | None:
+    if part is None or part.drill is None:
+        return None
+    return Bait(name=part.drill, text=part.text or "", why=part.reveal or "")
+
+
+def _remember_drill(room: Classroom) -> bool:
+    """Let the current part remember the drill on the pages, and return True, if it is that part's own."""
+    planned = _build_drill(get_part(room))
+    shown = room.bait
+    if planned is None or shown is None or (shown.name, shown.text) != (planned.name, planned.text):
+        return False
+    get_stage(room).drills[get_stage(room).position] = shown
+    return True
+
+
+def _list_waiting_drills(room: Classroom) -> list[Bait]:
+    """Return the plan's drills that are not on the pages."""
+    _remember_drill(room)  # after a restart, the plan has an outdated copy of it
+    return [bait for bait in get_stage(room).drills.values() if bait is not room.bait]
+
+
+def list_drills(room: Classroom) -> list[Bait]:
+    """Return the plan's drills, and then the one on the pages."""
+    return [*_list_waiting_drills(room), *filter(None, [room.bait])]
+
+
+def end_drill(room: Classroom) -> None:
+    """Close the drill on the pages for good, and take it off them. Raises FewAnswers."""
+    if room.bait is not None:
+        close_drills(room, [room.bait])
+        _remember_drill(room)
+        room.show_drill(None)
+
+
+def end_all_drills(room: Classroom) -> None:
+    """Do the same, and also close those that the plan has left open. Raises FewAnswers."""
+    close_drills(room, list_drills(room))
+    room.show_drill(None)
+
+
 async def begin_plan(room: Classroom, text: str, file_name: str) -> None:
     """Go to the first part of a plan. A faulty one changes nothing. Raises ChainroomError."""
     plan = check_plan(text, file_name)
     titles = [_name_part(part) for part in plan.part]
-    await _clear_stage(room, plan.part[0])
+    await _check_leaving(room, plan.part[0])
+    end_all_drills(room)
+    await _clear_stage(room)
     stage = get_stage(room)
     stage.text = text
     stage.titles = titles
@@ -207,7 +251,9 @@ async def begin_plan(room: Classroom, text: str, file_name: str) -> None:
 
 
 async def end_plan(room: Classroom) -> None:
-    """Go on without a plan. A lesson or a question continues."""
+    """Go on without a plan. What is on the pages continues, and the plan's other drills close. Raises FewAnswers."""
+    close_drills(room, _list_waiting_drills(room))
+    get_stage(room).drills = {}
     get_stage(room).text = ""
     await room.host.store()
 
@@ -220,7 +266,8 @@ async def go_to_part(room: Classroom, position: int, *, resumes: bool = False) -
     plan = get_plan(room)
     if plan is None or not 0 <= position < len(plan.part):
         raise Refusal("position", "The plan has no such part.")
-    await _clear_stage(room, plan.part[position])
+    await _check_leaving(room, plan.part[position])
+    await _clear_stage(room)
     left = room.lessons.left
     if left is not None and position < left.position and not resumes:  # the plan is taught again, as after a rehearsal
         room.lessons.left = None
@@ -230,16 +277,21 @@ async def go_to_part(room: Classroom, position: int, *, resumes: bool = False) -
     await _begin_part(room, position, resumes=resumes)
 
 
-async def _clear_stage(room: Classroom, following: PlanPart) -> None:
+async def _check_leaving(room: Classroom, following: PlanPart) -> None:
     if following.lesson or get_lesson_name(room.host.session.simulation):
         await room.host.check_leaving()
+
+
+async def _clear_stage(room: Classroom) -> None:
+    if not _remember_drill(room):  # no part would lead back to it
+        end_drill(room)
     part = get_part(room)
     stage = get_stage(room)
     if part is not None and stage.has_begun:
-        _remember_part(room, part, stage)
+        _remember_lesson(room, part, stage)
     stage.has_begun = False
     room.questions.close()
-    room.drill.bait = None
+    room.show_drill(None)
     room.shown = None
     if get_lesson_name(room.host.session.simulation):
         await end_lesson(room)
@@ -249,10 +301,8 @@ async def _clear_stage(room: Classroom, following: PlanPart) -> None:
         await perform_action(room.host, HEAL_EVERYTHING)
 
 
-def _remember_part(room: Classroom, part: PlanPart, stage: StageState) -> None:
+def _remember_lesson(room: Classroom, part: PlanPart, stage: StageState) -> None:
     session = room.host.session
-    if part.drill and room.bait is not None and room.bait.name == part.drill:
-        stage.drills[stage.position] = room.bait
     if part.lesson and part.lesson == get_lesson_name(session.simulation):
         round_id = "" if room.question is None else room.question.id
         room.lessons.left = LeftLesson(stage.position, session, session.is_playing, round_id)
@@ -271,10 +321,9 @@ async def _begin_part(room: Classroom, position: int, *, resumes: bool = False) 
         await _begin_lesson(room, part.lesson, resumes=resumes)
     elif part.ask:
         _ask(room, part)
-    elif part.drill:
-        fresh = Bait(name=part.drill, text=part.text or "", why=part.reveal or "")
+    elif (fresh := _build_drill(part)) is not None:
         earlier = stage.drills.get(position, fresh)
-        room.drill.bait = earlier if earlier.has_answers else fresh  # a rehearsal must not give the result away
+        room.show_drill(earlier if earlier.has_answers else fresh)  # a rehearsal must not give the result away
     elif part.scene:
         await _begin_scene(room, part.scene)
     stage.has_begun = True

@@ -130,7 +130,11 @@ async def load_own_run(room: Classroom) -> Session:
     saved = find_network(list_states(saves), room.keeper.record)  # the server has restarted during the lesson
     if saved is None:
         raise MissingFile("There is no saved run of the class's own network.")
-    return await asyncio.to_thread(continue_state, saves, saved, lambda _: None)
+    lesson = room.host.session
+    own = await asyncio.to_thread(continue_state, saves, saved, lambda _: None)
+    if room.host.session is lesson:
+        room.lessons.own = own
+    return own
 
 
 async def end_lesson(room: Classroom) -> None:
@@ -254,11 +258,17 @@ async def retry_step(room: Classroom) -> None:
     await room.host.store()
 
 
+def get_review(room: Classroom) -> tuple[ClassProgress, Question]:
+    """Return a finished lesson's progress and its review question. Raises Refusal."""
+    progress = room.get_progress()
+    if progress is None or not progress.is_done or progress.lesson.review is None:
+        raise Refusal("", "There is no review question at the moment.")
+    return progress, progress.lesson.review
+
+
 async def ask_review(room: Classroom, asked: Round | None = None) -> None:
     """Ask the lesson's review question, or return to it if it has been ``asked``. Raises ChainroomError."""
-    progress = room.get_progress()
-    if progress is None or not progress.is_done or (review := progress.lesson.review) is None:
-        raise Refusal("", "There is no review question at the moment.")
+    progress, review = get_review(room)
     progress.go_on(room.host.session)
     if asked is None:
         _ask(room, review)

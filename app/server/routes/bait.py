@@ -8,8 +8,9 @@ from app.course.lesson import MAX_LETTERS
 from app.run.classes.drills import BaitName
 from app.server.authentication import is_teacher
 from app.server.classroom.bait import Bait
-from app.server.classroom.revealed_drills import reveal_drill
+from app.server.classroom.closing_drills import reveal_drill
 from app.server.classroom.room import Classroom
+from app.server.classroom.stage import end_drill, list_drills
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room, TargetId, check_target
@@ -26,7 +27,8 @@ async def send_bait(
     room: Room, name: Annotated[BaitName, Body()] = "bonus", text: Annotated[str, Body(max_length=MAX_LETTERS)] = ""
 ) -> None:
     """Send a request to all phones, with `text` as its message if given. It is a drill that moves no coins."""
-    room.drill.bait = Bait(name=name, text=text.strip())
+    end_drill(room)
+    room.show_drill(Bait(name=name, text=text.strip()))
     await room.host.store()
 
 
@@ -57,10 +59,23 @@ async def reveal_bait(room: Room, drill_id: TargetId = "") -> None:
 
 @bait.delete("/bait", dependencies=is_teacher)
 async def close_bait(room: Room, drill_id: TargetId = "") -> None:
-    """Remove the request from all pages."""
+    """Close the drill for good, and remove it from all pages. The report keeps its totals."""
     _check_drill(room, drill_id)
-    room.drill.bait = None
+    end_drill(room)
     await room.host.store()
+
+
+@bait.put("/bait/few-answers", dependencies=is_teacher)
+async def decide_on_few_answers(room: Room, shows: Annotated[bool, Body(strict=True)], drill_id: TargetId = "") -> None:
+    """Decide whether a drill that closes with one or two answers from phones `shows` them, or discards them.
+
+    Until then, whatever would close it is refused with the rule `command/few-answers`, and its `id` as `drill`.
+    """
+    meant = next((drill for drill in list_drills(room) if drill.id == drill_id), None)
+    if meant is None:
+        _check_drill(room, drill_id)
+        meant = room.drill.get_open()
+    meant.shows_few = shows
 
 
 @bait.post("/me/bait")

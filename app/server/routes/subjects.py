@@ -73,17 +73,18 @@ SUBJECTS: Final[dict[str, str | Callable[[Fields], list[Subject]]]] = {
     "PUT /class/bait": "stage drill",
     "DELETE /class/bait": "stage drill {id}",
     "POST /class/bait/result": "stage drill {id}",
-    # A lesson begins by asking a question, and closes any at its end.
-    "PUT /class/lesson": "stage teaching",
+    "PUT /class/bait/few-answers": "few-answers {id}",
+    # A lesson begins by asking a question, and closes any at its end. A lesson or a question replaces a drill.
+    "PUT /class/lesson": "stage teaching, stage drill",
     "DELETE /class/lesson": "stage teaching",
     "POST /class/lesson/step": "stage teaching step",
     "POST /class/lesson/action": "stage teaching step",
     "DELETE /class/lesson/action": "stage teaching step",
     "POST /class/lesson/gesture": "stage teaching step",
     "PUT /class/lesson/choice": "stage teaching choice",
-    "POST /class/lesson/review": "stage teaching question",
-    "PUT /class/question": "stage teaching question",
-    "POST /class/questions/{number}/again": "stage teaching question",
+    "POST /class/lesson/review": "stage teaching question, stage drill",
+    "PUT /class/question": "stage teaching question, stage drill",
+    "POST /class/questions/{number}/again": "stage teaching question, stage drill",
     "DELETE /class/question": "stage teaching question {id}",
     "POST /class/question/answer": "stage teaching question {id}",
     # Marks and hands
@@ -120,7 +121,7 @@ SUBJECTS: Final[dict[str, str | Callable[[Fields], list[Subject]]]] = {
     "POST /jobs": ADDS_UP,
     "DELETE /jobs/{number}": ADDS_UP,
 }
-"""A word in braces stands for the value of that field, and is left out if the request has none."""
+"""Commas separate subjects. A word in braces stands for that field's value, and is left out if the request has none."""
 
 
 def list_subjects(route: str, fields: Fields) -> frozenset[Subject]:
@@ -128,6 +129,10 @@ def list_subjects(route: str, fields: Fields) -> frozenset[Subject]:
     pattern = SUBJECTS[route]
     if callable(pattern):
         return frozenset(pattern(fields))
+    subjects = (_fill(part, fields) for part in pattern.split(","))
+    return frozenset(filter(None, subjects))
+
+
+def _fill(pattern: str, fields: Fields) -> Subject:
     words = (fields.get(word[1:-1]) if word.startswith("{") else word for word in pattern.split())
-    subject = tuple(_write(word) for word in words if word is not None)
-    return frozenset([subject] if subject else [])
+    return tuple(_write(word) for word in words if word is not None)

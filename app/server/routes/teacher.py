@@ -7,7 +7,8 @@ from fastapi import Body, HTTPException, Path
 from pydantic import BaseModel, Field
 from starlette.requests import HTTPConnection
 
-from app.course.catalogue import find_names, iter_lessons
+from app.base.formatting import format_coins
+from app.course.catalogue import find_listed_lesson, find_names, iter_lessons
 from app.course.forms import StepFormModel
 from app.run.blocks.heads import get_canonical
 from app.run.classes.rounds import Round
@@ -21,16 +22,17 @@ from app.server.classroom.board import BoardModel, describe_board, touch_board
 from app.server.classroom.lesson_words import describe_lesson, list_hints, list_lines, list_solution
 from app.server.classroom.next import NextModel, describe_next
 from app.server.classroom.questions import ClassQuestion
-from app.server.classroom.restoring import list_earlier, restore_student
+from app.server.classroom.restoring import get_balance, list_earlier, load_own_world, restore_student, returns_account
 from app.server.classroom.room import Classroom
 from app.server.classroom.scenes import find_scene
-from app.server.classroom.stage import OutlineModel, describe_outline
+from app.server.classroom.stage import OutlineModel, describe_outline, end_drill
 from app.server.classroom.steps import (
     ask_review,
     end_step,
     find_done,
     find_expected,
     find_teacher_form,
+    get_review,
     retry_step,
 )
 from app.server.classroom.voting import play_entries
@@ -51,11 +53,13 @@ from app.server.routes.classroom import (
     get_url,
 )
 from app.server.routes.turns import ShownLocation, take_turn
+from chain.simulation.world import World
 from chain.units import parse_span
 
 teacher = build_router("class")
 AWAY_S: Final = 20
 """Seconds without a request after which a participant's page counts as closed."""
+IN_DOUBT: Final = "Since the restart, it isn't certain whose votes the poll has, so it takes no more. Ask it again."
 
 
 class EarlierModel(BaseModel):
@@ -66,6 +70,8 @@ class EarlierModel(BaseModel):
     status: Status
     right: int = Field(description="Right answers.")
     returns_account: bool = Field(default=False, description="Whether this account would replace the participant's.")
+    coins: str | None = Field(default=None, description="In the class's own network; null if only answers can return.")
+    present_coins: str | None = Field(default=None, description="With `coins`: the same for the participant's account.")
 
 
 class ParticipantModel(PersonModel):
@@ -110,7 +116,7 @@ class ClassModel(SharedModel):
     can_undo: bool = Field(description="Whether going back in time can be undone.")
     url: str = Field(description="Address at which phones reach the class.")
     command: str = Field(description="Continues the class if the server has stopped.")
-    warnings: list[str] = Field(description="What needs attention: the class is full, on hold, or can't be saved.")
+    warnings: list[str] = Field(description="What needs attention, such as a full class or a missing payment.")
     screen: str = Field(description="Link to the projector's page.")
     scene: str = Field(description="What the projector shows.")
     plan: OutlineModel | None
@@ -122,6 +128,7 @@ class ClassModel(SharedModel):
 @teacher.get("", dependencies=is_teacher)
 async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
     """Return the state of the class and its participants."""
+    own_world = await load_own_world(room) if any(list_earlier(room).values()) else room.host.world
     participants = []
     teams = pages.list_teams(room.host.world, room.host.now_us)
     earlier = list_earlier(room)
@@ -131,7 +138,7 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
         trouble = _find_trouble(room, node, about["height"], away_s)
         about |= {"code": room.codes.compute(student.code_name), "hash_rate": get_hash_rate(room.host.world, node)}
         about |= {"team": teams[node], "has_done": node in room.share(find_done)}
-        offers = [_describe_earlier(room, other, student) for other in earlier[student.id]]
+        offers = [_describe_earlier(room, own_world, other, student) for other in earlier[student.id]]
         about |= {"id": student.id, "earlier": offers}
         participants.append(ParticipantModel(**about, away_s=away_s, trouble=trouble))
     guide = None
@@ -175,6 +182,9 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
         "expected": find_expected(room, room.question),
     }
     about["warnings"] = [text for text in (room.host.problem, room.host.hold, room.explain_full()) if text]
+    about["warnings"] += room.unpaid.list_warnings()
+    if room.question is not None and room.questions.is_in_doubt(room.question):
+        about["warnings"].append(IN_DOUBT)
     return ClassModel(**about, participants=participants)
 
 
@@ -186,14 +196,18 @@ def _identify_question(room: Classroom) -> str | None:
     return None if room.question is None else room.question.id
 
 
-def _describe_earlier(room: Classroom, earlier: Student, student: Student) -> EarlierModel:
-    return EarlierModel(
+def _describe_earlier(room: Classroom, world: World, earlier: Student, student: Student) -> EarlierModel:
+    offer = EarlierModel(
         id=earlier.id,
         name=earlier.name,
         status=earlier.status,
         right=room.questions.get_scores().points[earlier.id],
-        returns_account=room.members.accounts.can_return(earlier, student),
+        returns_account=returns_account(room, world, earlier, student),
     )
+    if room.members.accounts.can_return(earlier, student):
+        offer.coins = format_coins(get_balance(room, world, earlier), world.setup.ledger, 3)
+        offer.present_coins = format_coins(get_balance(room, world, student), world.setup.ledger, 3)
+    return offer
 
 
 def _find_trouble(room: Classroom, node: int, height: int, away_s: int | None) -> str:
@@ -213,7 +227,8 @@ def _find_trouble(room: Classroom, node: int, height: int, away_s: int | None) -
         return f"Last error: {room.refused[node]}"
     if question is None or question.is_anonymous:  # beside the counts, it would give each vote away
         return ""
-    is_asked = question.right is None and room.roster.get(node).id not in room.questions.list_voters()
+    is_open = question.right is None and room.bait is None
+    is_asked = is_open and room.roster.get(node).id not in room.questions.list_voters()
     return "Has not answered yet." if is_asked else ""
 
 
@@ -233,7 +248,7 @@ async def list_choices() -> dict[str, list[tuple[str, str, str]]]:
 async def rename(
     room: Room, node: Annotated[int, Path(ge=0)], name: Annotated[Short, Body(embed=True)], student_id: TargetId = ""
 ) -> None:
-    """Rename a participant, who keeps points, coins, payments and page."""
+    """Rename a participant, who keeps points, coins, payments and page, and gets a new personal code."""
     await check_student(room, node, student_id)
     await room.members.rename(node, name)
 
@@ -295,8 +310,12 @@ async def show(room: Room, node: Annotated[int | None, Body(embed=True, strict=T
 async def start_lesson(
     room: Room, name: Annotated[str, Body(embed=True, pattern="^[^/]{1,255}$")], location: ShownLocation = ""
 ) -> None:
-    """Start a lesson, which has its own network and coins."""
+    """Start a lesson, which has its own network and coins. It replaces a drill."""
     async with take_turn(room, location):
+        if room.bait is not None:  # only a lesson that can begin ends it
+            find_listed_lesson(name)
+            await room.host.check_leaving()
+            end_drill(room)
         await steps.start_lesson(room, name)
 
 
@@ -338,6 +357,8 @@ async def try_again(room: Room, location: ShownLocation = "") -> None:
 @teacher.post("/lesson/review", dependencies=is_teacher)
 async def review_lesson(room: Room) -> None:
     """Ask the review question of a finished lesson."""
+    get_review(room)  # a refusal must leave the drill
+    end_drill(room)
     await ask_review(room)
 
 
@@ -357,13 +378,14 @@ async def ask(
     seconds: Annotated[int | None, Body(ge=5, le=3600)] = None,
     is_poll: Annotated[bool | None, Body(strict=True)] = None,
 ) -> None:
-    """Ask the class a question, optionally with a time limit in seconds. The previous one is closed, and kept.
+    """Ask the class a question, optionally with a time limit in seconds. It replaces a question or a drill.
 
     A poll is anonymous, and has no `counts` until it is revealed or closed. Without `is_poll`, the votes are stored
     without names until a right answer is revealed.
     """
     if not 2 <= len(answers) <= 4 or not all(1 <= len(answer) <= 120 for answer in answers):
         raise Refusal("answers", "Enter two to four answers of up to 120 letters, one per line.")
+    end_drill(room)
     room.questions.ask(Round(ask, tuple(answers), limit_s=seconds, is_poll=is_poll))
     await room.host.store()
 
@@ -379,7 +401,9 @@ async def withdraw_question(room: Room, round_id: TargetId = "") -> None:
 @teacher.post("/questions/{number}/again", dependencies=is_teacher)
 async def ask_again(room: Room, number: Annotated[int, Path(ge=1)]) -> None:
     """Ask one of `asked` again. A student's new quiz answer replaces their earlier one once it is revealed."""
-    room.questions.ask_again(room.questions.get(number))
+    asked = room.questions.get(number)
+    end_drill(room)
+    room.questions.ask_again(asked)
     await room.host.store()
 
 

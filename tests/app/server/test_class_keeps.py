@@ -127,6 +127,28 @@ async def test_a_namesake_gets_a_removed_students_account_only_from_the_teacher(
     assert (await read_ana(term))["address"] == first["address"]
 
 
+@pytest.mark.parametrize("order", [(0, 1, 2), (1, 2, 0), (2, 0, 1)])
+@pytest.mark.parametrize("meanwhile", ["restart", "start_lesson; restart"])
+async def test_of_several_restored_accounts_the_one_with_the_most_coins_stays(term, order, meanwhile):
+    accounts = []
+    for device, spent in ("phone", 50), ("laptop", 10), ("tablet", 30):
+        await term.play(f"join Ana {device}; pay Ana {spent}")
+        accounts.append(await read_ana(term))
+        await term.play("remove Ana")
+    await term.play("join Ana desktop")
+    term.home.wait(120)
+    await term.play(meanwhile)
+    present_coins = "100 CR"
+    for index in order:
+        ana = await read_ana(term)
+        [offer] = (earlier for earlier in ana["earlier"] if earlier["id"] == accounts[index]["id"])
+        assert (offer["coins"], offer["present_coins"]) == (accounts[index]["coins"], present_coins)
+        await term.home.teach("POST", f"/students/{ana['id']}/points", earlier=offer["id"])
+        assert offer["returns_account"] == ((await read_ana(term))["address"] != ana["address"])
+        present_coins = offer["coins"] if offer["returns_account"] else present_coins
+    assert (await read_ana(term))["address"] == accounts[1]["address"]
+
+
 @pytest.mark.parametrize("network", ["here", "file"])
 async def test_a_returned_account_survives_a_merge(term, network):
     await term.play("join Ana")
@@ -150,6 +172,16 @@ async def test_restoring_points_never_moves_an_own_wallet(term, owner):
     await home.teach("POST", f"/students/{ana['id']}/points", earlier=earlier["id"])
     assert (earlier["returns_account"], (await read_ana(term))["address"]) == (False, ana["address"])
     assert await home.read_report() == {"Ana": {"Is it so?": "yes"}}
+
+
+async def test_without_students_the_table_has_the_drills(term):
+    await term.home.teach("PUT", "/bait", text="Sign this")
+    await term.home.teach("PUT", "/bait/hands", signs=False, count=12)
+    await reveal(term, 7)
+    assert (await read_table(term))[1:] == [
+        ["Drill 1. Sign this", "Signed", "7", ""],
+        ["Drill 1. Sign this", "Rejected", "12", ""],
+    ]
 
 
 async def test_without_students_the_table_has_the_totals(term):

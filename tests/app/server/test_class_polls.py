@@ -2,10 +2,13 @@
 
 import csv
 
+import pytest
 import pytest_asyncio
 from msgspec.structs import replace
 
+from app.base.storage.errors import StorageError
 from app.run.classes.record import read_records
+from app.run.saves.saved_classes import open_class
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
 from app.server.host import SessionHost
@@ -70,6 +73,39 @@ async def test_a_poll_whose_voters_are_lost_keeps_its_counts_and_takes_no_more(r
     next(saves.directory.glob("*.voters")).unlink()
     await room.restart()
     assert (await vote(room, 0, 1), await read_counts(room)) == (409, [0, 1])
+
+
+@pytest.mark.parametrize("outdated", ["*.voters", "*.class.json"])
+async def test_a_poll_whose_voters_do_not_fit_its_totals_calls_no_vote_counted(room, saves, outdated):
+    await vote(room, 0, 0)
+    path = next(saves.directory.glob(outdated))
+    before_the_kill = path.read_bytes()
+    await vote(room, 1, 1)
+    await room.host.close()
+    path.write_bytes(before_the_kill)
+    room.serve(SessionHost(open_class(saves, read_shipped_scenario("class"), None, lambda _: None), saves))
+    for _ in range(2):
+        question = (await room.do("GET", "/class/me", room.students[1]))["question"]
+        assert (question["is_counted"], question["is_in_doubt"], await vote(room, 1, 1)) == (False, True, 409)
+        assert "Ask it again." in (await room.do("GET", "/class"))["warnings"][0]
+        await room.restart()
+    await room.do("POST", "/class/questions/1/again")
+    assert (await vote(room, 1, 1), (await room.do("GET", "/class"))["warnings"]) == (200, [])
+
+
+async def test_a_voter_is_not_written_before_the_totals(room, saves, monkeypatch):
+    def fail(*_):
+        raise StorageError("is on a full disk")
+
+    await vote(room, 0, 0)
+    path = next(saves.directory.glob("*.voters"))
+    before = path.read_bytes()
+    with monkeypatch.context() as patch:
+        patch.setattr("app.server.classroom.keeping.write_record", fail)
+        assert await vote(room, 1, 1) == 503
+        room.host.follow()
+        await room.host.finish_writing()
+        assert path.read_bytes() == before
 
 
 async def test_leaving_gives_no_vote_away(room):

@@ -106,6 +106,7 @@ async def ask_and_drill(trial: Trial, ana: str) -> None:
     drill_id = (await trial.read())["bait"]["id"]
     await trial.check("POST /class/me/bait", ana, signs=True, id=drill_id)
     await trial.check("PUT /class/bait/hands", signs=False, count=2, id=drill_id)
+    await trial.check("PUT /class/bait/few-answers", shows=True, id=drill_id)
     await trial.check("POST /class/bait/result", id=drill_id)
     await trial.check("DELETE /class/bait", id=drill_id)
 
