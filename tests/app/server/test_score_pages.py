@@ -1,5 +1,7 @@
 """What the teacher's page, the phones and the report say about points, in a browser."""
 
+import re
+
 from playwright.async_api import expect
 
 from app.run.classes.rounds import Round
@@ -46,7 +48,7 @@ async def test_the_teacher_restores_the_points_of_a_student_who_returns_on_anoth
         restore = desktop.get_by_role("button", name="Restore earlier points")
         await restore.click()
         await expect(desktop.locator("dialog")).to_contain_text("An earlier Ana was removed with 1 point.")
-        await expect(desktop.locator("dialog")).to_contain_text("The new account is given up")
+        await expect(desktop.locator("dialog")).to_contain_text(re.compile("has .* CR, and the present one has .* CR"))
         await desktop.get_by_role("button", name="It is the same person").click()
         await expect(restore).to_have_count(0)
         [row] = (await api.get("/class/report.csv")).text.splitlines()[1:]

@@ -98,8 +98,10 @@ export function BaitControls(state) {
     button: "Send the bait",
     onSubmit: (values) => act("bait-send", () => request("PUT", "/class/bait", values)),
   });
-  const { bait, plan } = state.seen;
+  const { bait } = state.seen;
   const close = Action("bait-close", "End the drill", () => request("DELETE", "/class/bait", { id: bait.id }));
-  const content = bait ? [!plan && BaitCounts(state), close] : form;
+  const reveal = Action("bait-reveal", "Show the result", () => request("POST", "/class/bait/result", { id: bait.id }));
+  const buttons = h("div", { class: "row" }, bait?.signed === null && reveal, close);
+  const content = bait ? [BaitCounts(state), buttons] : form;
   return h("section", { id: "bait" }, h("h2", null, "Scam drill"), content);
 }

@@ -44,10 +44,10 @@ function Loading({ connection }) {
 }
 
 /** @param {NonNullable<State["dialog"]>} dialog */
-function Confirmation({ text, yes, name, answer }) {
+function Confirmation({ text, yes, other, name, answer }) {
   const hasName = name !== undefined;
   const onclose = ({ target }) => {
-    const typed = hasName ? target.querySelector("input").value : "yes";
+    const typed = hasName ? target.querySelector("input").value : target.returnValue;
     store.update({ dialog: null });
     answer(target.returnValue && typed);
   };
@@ -61,7 +61,8 @@ function Confirmation({ text, yes, name, answer }) {
       "div",
       { class: "row" },
       h("button", { class: "main", value: "yes" }, yes),
-      h("button", { value: "", formnovalidate: true }, "Cancel"),
+      other && h("button", { value: "other" }, other),
+      h("button", { value: "", formnovalidate: true, autofocus: Boolean(other) }, "Cancel"),
     ),
   );
   return h("dialog", { id: "sure", onclose }, form);
@@ -72,6 +73,14 @@ function arrange() {
   fitTexts();
   fitFigures(document.querySelectorAll("#screen .figure"));
   placeCounts();
+}
+
+/** The forms that begin a question or a drill are far below the button that reveals it. */
+function scrollToConductor(seen, before) {
+  const isNewDrill = Boolean(seen?.bait) && seen.bait.id !== before?.bait?.id;
+  const isNewQuestion = seen?.question?.id !== before?.question?.id;
+  if (isNewDrill || isNewQuestion) byId("conductor")?.scrollIntoView({ block: "nearest" });
+  if (isNewDrill) byId("next")?.scrollIntoView({ block: "nearest" }); // a small screen has no room for all of it
 }
 
 /**
@@ -91,9 +100,7 @@ function draw(state, before) {
   drawSteadily(() => render(byId("page"), page));
   arrange();
   if (state.dialog && !before.dialog) byId("sure").showModal();
-  if (getRole() === "teacher" && state.isAfterPress && state.seen?.question?.id !== before.seen?.question?.id) {
-    byId("conductor")?.scrollIntoView({ block: "nearest" }); // the form is far below
-  }
+  if (getRole() === "teacher" && state.isAfterPress) scrollToConductor(state.seen, before.seen);
   const isPhone = getRole() === "participant" && state.seen && before.seen;
   if (isPhone) scrollToNews(state.seen, before.seen);
   const isHomeless = message && message.near !== TOP && !byId("problem"); // its control has gone

@@ -2,6 +2,7 @@
 import { h, plural } from "../components/dom.js";
 import { Field, Form, Notice } from "../components/form.js";
 import { act, request } from "./api.js";
+import { BrowsedEntry, confirmKeys } from "./menu.js";
 import { listPlaces } from "./places.js";
 import { Action } from "./sections.js";
 import { store } from "./state.js";
@@ -84,8 +85,7 @@ function ClassList(state) {
 /** @param {State} state */
 export function NamingChoice(state) {
   const value = state.seen.controls.naming;
-  const onchange = ({ target }) => {
-    const naming = target.value;
+  const choose = (naming) => {
     store.update({ uncertainList: null });
     act("naming", () => request("PATCH", "/class/controls", { naming }));
   };
@@ -97,8 +97,9 @@ export function NamingChoice(state) {
       label: "How students are named",
       value,
       options: NAMINGS,
-      onchange,
+      ...confirmKeys("naming", value, choose), // a step past the class list would erase it
     }),
+    BrowsedEntry("naming"),
     Notice(state, "naming"),
     value === "listed" && ClassList(state),
   ];

@@ -2,6 +2,7 @@
 import { h, plural } from "../components/dom.js";
 import { Notice } from "../components/form.js";
 import { act, request } from "./api.js";
+import { BrowsedEntry, confirmKeys } from "./menu.js";
 import { listPlaces } from "./places.js";
 import { Action } from "./sections.js";
 import { confirmFirst, store } from "./state.js";
@@ -18,7 +19,11 @@ function getPath({ id, name }) {
 
 async function rename(person) {
   const { name } = person;
-  const other = await confirmFirst(`New name for ${name}? Points, coins and payments stay.`, "Rename", name);
+  const text = [
+    `New name for ${name}? Points, coins and payments stay.`,
+    "The personal code changes, so a printed one stops working. “code to rejoin” in this menu shows the new one.",
+  ].join("\n\n");
+  const other = await confirmFirst(text, "Rename", name);
   if (other) await request("PATCH", getPath(person), { name: other, id: person.id });
 }
 
@@ -40,18 +45,22 @@ async function ban(person) {
   if (await confirmFirst(text, "Ban")) await request("POST", `${getPath(person)}/ban`, { id: person.id });
 }
 
+/** Return what restoring does to the two accounts. */
+function describeAccounts(name, { coins, present_coins: presentCoins, returns_account: returnsAccount }) {
+  if (coins === null) return `If that was the same person, ${name} gets those answers back.`;
+  const balances = `That account has ${coins}, and the present one has ${presentCoins}.`;
+  const outcome = returnsAccount
+    ? "gets those answers and that account back. The present account is given up"
+    : "gets those answers back, and keeps the present account. That other account is given up";
+  return `${balances}\n\nIf that was the same person, ${name} ${outcome}, with its coins and blocks.`;
+}
+
 /** Offers a participant the points of an absent student who has the same name, and the account of a removed one. */
 function EarlierPoints(person, earlier, isGone) {
   const points = plural(earlier.right, "point");
-  const outcome = earlier.returns_account
-    ? [
-        `If that was the same person, ${person.name} gets that account back, with its coins, blocks and answers.`,
-        "The new account is given up, with its coins and blocks.",
-      ]
-    : [`If that was the same person, ${person.name} gets those answers back.`];
   const text = [
     `An earlier ${earlier.name} ${earlier.status === "left" ? "left" : "was removed"} with ${points}.`,
-    ...outcome,
+    describeAccounts(person.name, earlier),
     "This can't be undone.",
   ].join(" ");
   const restore = async () => {
@@ -95,24 +104,22 @@ const ACTIONS = {
 export function Participants(state) {
   const drawRow = ({ item: person, isGone }) => {
     const id = `person-${person.id}`;
-    const onchange = ({ target }) => {
-      const action = ACTIONS[target.value];
-      target.selectedIndex = 0;
-      act(id, () => action(person));
-    };
-    const options = [isGone ? "gone" : "…", ...Object.keys(ACTIONS)].map((title) => h("option", null, title));
+    const none = isGone ? "gone" : "…";
+    const handlers = confirmKeys(id, none, (title) => act(id, () => ACTIONS[title](person)));
+    const options = [none, ...Object.keys(ACTIONS)].map((title) => h("option", null, title));
+    const remark = BrowsedEntry(id) || person.trouble;
     const name = [person.name, person.team].filter(Boolean).join(" · ");
     const offers = person.earlier.map((earlier) => EarlierPoints(person, earlier, isGone));
     return h(
       "tr",
       { key: person.id, class: isGone && "is-gone" },
-      h("td", null, person.has_done && "✓ ", name, h("small", null, person.trouble), offers, Notice(state, id)),
+      h("td", null, person.has_done && "✓ ", name, h("small", null, remark), offers, Notice(state, id)),
       h("td", null, person.blocks),
       h("td", null, person.coins),
       h(
         "td",
         null,
-        h("select", { id, "aria-label": `Action for ${person.name}`, disabled: isGone, onchange }, options),
+        h("select", { id, "aria-label": `Action for ${person.name}`, disabled: isGone, ...handlers }, options),
       ),
     );
   };

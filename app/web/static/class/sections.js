@@ -34,6 +34,7 @@ export function ClassQuestion(seen, props, ...children) {
   const { voted, left_s: left, reveal } = question;
   let time = "";
   if (left !== null) time = left ? ` ${plural(getSecondsLeft(question), "second")} left.` : " Time is up.";
+  if (left && seen.bait) time = ` The drill has stopped the clock at ${plural(left, "second")}.`;
   const turnout = describeTurnout(voted, seen.out_of.question, seen);
   const state = h("p", { id: "voted", class: "weak" }, `${turnout}${time} ${reveal}`);
   return Question({ ...question, id: undefined, ...props }, state, children); // a round's id is no element's

@@ -71,8 +71,10 @@ export const store = createStore({
   busy: [],
   /** @type {Message | null} */
   message: news ? { text: news, near: "top", isGood: true } : null,
-  /** @type {{text: string, yes: string, name?: string, answer: (text: string) => void} | null} */
+  /** @type {{text: string, yes: string, other?: string, name?: string, answer: (text: string) => void} | null} */
   dialog: null,
+  /** @type {{id: string, title: string} | null} The menu's entry that keys have moved to, and that awaits Enter. */
+  browsed: null,
   /** @type {string[]} What the payment in the form would do. */
   preview: [],
   /** @type {Record<string, Record<string, any>>} The payments that are being typed, by form. */
@@ -114,4 +116,15 @@ export function restartWith(token, news) {
  */
 export function confirmFirst(text, yes, name) {
   return new Promise((answer) => store.update({ dialog: { text, yes, name, answer } }));
+}
+
+/**
+ * Ask for one of two choices. The answer is "yes" or "other", or empty if the user cancels.
+ * @param {string} text
+ * @param {string} yes
+ * @param {string} other
+ * @returns {Promise<string>}
+ */
+export function chooseFirst(text, yes, other) {
+  return new Promise((answer) => store.update({ dialog: { text, yes, other, answer } }));
 }
