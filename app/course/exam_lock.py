@@ -65,11 +65,6 @@ def is_locked(code: str) -> bool:
     return opens_s is not None and CLOCK.read_s() < opens_s
 
 
-def has_opened(code: str) -> bool:
-    """Return whether a code has a time, and that has passed."""
-    return find_opening_s(code) is not None and not is_locked(code)
-
-
 def describe_opening(code: str) -> str:
     """Return when the results of a code open, in local time; empty if it has no time."""
     opens_s = find_opening_s(code)

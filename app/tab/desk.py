@@ -59,11 +59,10 @@ class DeskHost:
             send("deskCode", {"code": code, "key": key})
 
     def download_package(self, code: str) -> None:
-        """Send a SCORM package, and its code if it needs a new one."""
-        if not code:
-            code = make_code()
-            send("deskPackageCode", code)
-        self._download(partial(self._desk.build_package, code))
+        """Send a SCORM package, and the code to keep for it. Without a code, it gets a new one."""
+        code = code or make_code()
+        if self._download(partial(self._desk.build_package, code)):
+            send("deskPackageCode", {"lessons": self._desk.choices.lessons, "code": code})
 
     def add_hand_in(self, path: str, content: Any = None) -> None:
         """Add a file. Grading begins with the next report."""
@@ -86,11 +85,14 @@ class DeskHost:
         """Send one of the desk's files."""
         self._download(partial(self._desk.build_file, kind, number))
 
-    def _download(self, build: Callable[[], tuple[str, bytes]]) -> None:
+    def _download(self, build: Callable[[], tuple[str, bytes]]) -> bool:
+        """Send a file, or the reason why there is none. Return whether it was sent."""
         try:
             send_file(*build())
         except ChainroomError as error:
             send("notice", to_sentence(describe_error(error)))
+            return False
+        return True
 
     def clear(self) -> None:
         """Forget everything."""

@@ -28,7 +28,7 @@ from app.tab.bridge import open_saves, send, send_file
 from app.tab.export import EXPORT_NAME, build_export, describe_export, list_exported
 from app.tab.faults import explain_fault, log_fault, report_fault, reporting_faults
 from app.tab.loop import TabLoop, finish_in_turns
-from app.tab.merge import Merge, import_archive, read_export
+from app.tab.merge import NO_PROGRESS, Merge, import_archive, import_file, is_export, read_export
 from app.tab.page import PageHost
 from app.tab.terminal_imports import import_terminal
 from app.web.history import is_overtaken, read_visits
@@ -54,6 +54,8 @@ class Visit:
     """A class with a projector alone. Its tab runs nothing else."""
     task: asyncio.Task[None] | None = None
     """Runs the program or the page. Each task first ends the one before."""
+    last_import: asyncio.Task[None] | None = None
+    """An export waits for it."""
 
 
 visit = Visit()
@@ -318,6 +320,9 @@ async def _save(app: ChainroomApp, is_on_map: bool = False) -> None:
 
 def back_up() -> None:
     """Export from the course map, without starting the program. It may be running behind the map."""
+    if visit.last_import is not None and not visit.last_import.done():
+        visit.last_import.add_done_callback(lambda _: back_up())
+        return
     if visit.app is not None:
         from app.terminal.widgets.workers import start_worker
 
@@ -353,25 +358,24 @@ def hand_in(set_target: str) -> None:
         send("notice", f"Now give your teacher the file “{name}” from your downloads.")
 
 
-def restore(name: str, content: Any) -> None:
+def restore(name: str, buffer: Any, is_on_map: bool) -> None:
     """Add the files of an exported archive, and continue its run. Store any other file. Nothing is replaced."""
-    if not name.lower().endswith(".zip"):
-        merge = Merge("imported")
-        merge.add({name: content.to_bytes()})
-        if name in merge.paths:
-            merge.notes.append(f"Where the program asks for a file, type ~/{merge.paths[name]}")
-        send("notice", merge.describe("Stored."))
+    content = buffer.to_bytes()
+    if not (name.lower().endswith(".zip") or is_export(content)):
+        send("importReport", import_file(name, content, is_on_map=is_on_map))
         return
     try:
-        files = read_export(content.to_bytes())
+        files = read_export(content)
     except UnreadableArchive as error:
-        send("notice", f"This file cannot be loaded: {error}")
+        problem = f"This file cannot be loaded: {error}"
+        send("importReport", f"{NO_PROGRESS} {problem}" if is_on_map else problem)
     else:
-        _switch(partial(_restore, files), can_skip=False)
+        _switch(partial(_restore, files, is_on_map), can_skip=False)
+        visit.last_import = visit.task
 
 
-async def _restore(files: Mapping[str, bytes]) -> None:
-    send("imported", import_archive(files))
+async def _restore(files: Mapping[str, bytes], is_on_map: bool) -> None:
+    send("imported", import_archive(files, is_on_map=is_on_map))
 
 
 def keep_both(files: Any) -> None:

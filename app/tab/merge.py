@@ -35,10 +35,14 @@ from app.base.storage.saves import RECORD_NAME, Saves
 from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings
 from app.base.storage.throwaway_file import THROWAWAY_FILE, ThrowawayFile, is_throwaway_file, parse_phrases
 from app.base.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
+from app.course.history import SavedAttempt, read_attempts
 from app.run.contracts import own_contracts
 from app.run.saves.journal import take_abandoned
 from app.run.saves.last_run import keep_killed, set_last_aside
 from app.run.saves.transfer import separate_last
+from app.run.tag import holds_lesson
+from app.tab.export import EXPORT_NAME
+from app.tab.progress import describe_progress
 from app.views.wallet import labels
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook
 from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
@@ -49,6 +53,7 @@ POSITION_FILE: Final = "place"
 """File with the view or transaction on the screen, to which the visitor comes back."""
 LIMIT_BYTES: Final = 64 << 20
 """Maximum size of an archive's files."""
+NO_PROGRESS: Final = "No progress was loaded."
 _WALLETS: Final = (FIRST_FILE, *(f"wallet-{number}.json" for number in range(2, MAX_WALLETS + 1)))
 _LAST_RUN: Final = f"saves/{LAST}.json"
 _SETTINGS: Final = "settings.json"
@@ -72,19 +77,47 @@ def read_export(content: bytes) -> Mapping[str, bytes]:
     return files
 
 
-def import_archive(files: Mapping[str, bytes]) -> str:
+def is_export(content: bytes) -> bool:
+    """Return whether a file is an export, whatever its name. Other formats are archives too."""
+    with suppress(UnreadableArchive):
+        return any(map(_is_exported, read_export(content)))
+    return False
+
+
+def import_file(name: str, content: bytes, *, is_on_map: bool) -> str:
+    """Store a file that is no export, for the program to open. Return what happened."""
+    merge = Merge("imported")
+    merge.add({name: content})
+    if name not in merge.paths:
+        return merge.describe("")
+    path = f"~/{merge.paths[name]}"
+    if is_on_map:
+        advice = f"Choose the file that Export has saved, such as {EXPORT_NAME}."
+        return f"{NO_PROGRESS} “{name}” is not an export. {advice} The program can open this one as {path}"
+    merge.notes.append(f"Where the program asks for a file, type {path}")
+    return merge.describe("Stored.")
+
+
+def import_archive(files: Mapping[str, bytes], *, is_on_map: bool = False) -> str:
     """Add an export's files, and choose its run and wallet for the next start. Return what happened."""
     merge = Merge("imported")
     if _LAST_RUN in files:
         merge.make_way_for_run(files[_LAST_RUN])
         write_whole(get_home() / POSITION_FILE, files.get(POSITION_FILE, b""))
     merge.add(files)
+    attempts = merge.read_attempts()
     if _LAST_RUN in files:
         with suppress(ChainroomError):  # an unreadable one is reported at the next start
             separate_last(Saves(get_saves()))
     with suppress(ChainroomError):  # unwritable settings leave the choice as it is
         merge.choose_wallet(files)
-    return merge.describe(_describe_import(files, [*merge.paths.values(), *merge.joined]))
+    progress = describe_progress([*attempts.values()])
+    paths = [*merge.paths.values(), *merge.joined]
+    if progress:
+        others = _describe_contents([path for path in paths if path not in attempts])
+        return merge.describe(f"Your progress has arrived: {progress}. {others}".rstrip())
+    message = merge.describe(_describe_import(files, paths))
+    return f"{NO_PROGRESS} {message}" if is_on_map else message
 
 
 def _is_exported(name: str) -> bool:
@@ -102,6 +135,11 @@ def _describe_import(files: Mapping[str, bytes], paths: list[str]) -> str:
     if not any(map(_is_exported, files)):
         where = f" Its files are stored, the first as ~/{paths[0]}" if paths else ""
         return f"This is not an export: it has no wallet, run or settings.{where}"
+    return _describe_contents(paths) or "No wallet or run was loaded."
+
+
+def _describe_contents(paths: list[str]) -> str:
+    """Say what some files are; nothing if the program reads none of them."""
     counts = {"wallet": sum(path in _WALLETS for path in paths)}
     others = [path for path in paths if not _is_record(path)]
     for folder, (noun, suffix) in _OWN_FOLDERS.items():
@@ -110,7 +148,7 @@ def _describe_import(files: Mapping[str, bytes], paths: list[str]) -> str:
     parts += [plural(number, "class", "classes")] if (number := len(paths) - len(others)) else []
     parts += [noun for name, noun in _LISTS.items() if name in paths]
     if not parts:
-        return "No wallet or run was loaded."
+        return ""
     *first, last = parts
     return f"Loaded {', '.join(first)} and {last}." if first else f"Loaded {last}."
 
@@ -148,6 +186,11 @@ class Merge:
                 self._add_file(original if original in _WALLETS else name, content, files.get(name + _BACKUP))
             except (ChainroomError, OSError, ValueError) as error:
                 self._refused.append(f"{name} ({describe_error(error)})")
+
+    def read_attempts(self) -> dict[str, SavedAttempt]:
+        """Return the saves of lessons among the added files, by their paths."""
+        attempts = {f"saves/{attempt.save}{SUFFIX}": attempt for attempt in read_attempts(Saves(get_saves()))}
+        return {path: attempt for path, attempt in attempts.items() if path in self.paths.values()}
 
     def join_throwaway(self, content: bytes) -> None:
         """Add another tab's throwaway accounts to this tab's. A file that can't be read is kept beside them."""
@@ -209,7 +252,7 @@ class Merge:
             if backup is not None:
                 write_new(backup_of(target), backup)
         self.paths[name] = target.relative_to(get_home()).as_posix()
-        if is_run and target.name != relative.name:
+        if is_run and target.name != relative.name and not _holds_lesson(target):  # the course finds those by itself
             self.notes.append(f"The run {relative.name.removesuffix(SUFFIX)} is added as {target.stem}.")
         if name in _WALLETS and target != path:
             self.notes.append(f"The wallet is added as {_name_wallet(target.name)}: e in the wallet switches.")
@@ -331,6 +374,10 @@ class Merge:
 def _refuse(notice: str) -> None:
     """Stop at a file that can be read only in part."""
     raise StorageError(notice)
+
+
+def _holds_lesson(path: Path) -> bool:
+    return holds_lesson(Saves(get_saves()).get_entry(path.stem).summary)
 
 
 def _is_free(path: Path) -> bool:

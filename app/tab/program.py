@@ -1,7 +1,6 @@
 """Starts the terminal program in a tab, and reports what the page shows around it."""
 
 import asyncio
-from contextlib import suppress
 from typing import Any, Final, NamedTuple
 from urllib.parse import parse_qsl
 
@@ -12,22 +11,18 @@ from textual.widgets import Input, Static, TextArea
 from app.base.formatting import format_amount
 from app.base.storage.atomic import write_whole
 from app.base.storage.import_export import get_exports
-from app.base.storage.paths import get_home, get_site, get_wallet_file
-from app.base.storage.saves import Saves
+from app.base.storage.paths import get_home, get_site
 from app.base.text import clean, list_keys
-from app.course.homework.links import prepare_link, read_assignment
+from app.course.homework.links import prepare_link
 from app.course.runs import get_student
-from app.course.saving import resume_lesson
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
-from app.run.saves.journal import SUFFIX, read_journal
-from app.run.saves.last_run import choose_own
 from app.run.session import Session
 from app.run.sharing import asks_to_present, is_line, is_reproduced, write_line
 from app.tab.bridge import open_saves, send, send_file
+from app.tab.last_run import choose_last_run
 from app.tab.merge import POSITION_FILE
 from app.terminal.application import ChainroomApp
-from app.terminal.entry import PAY
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.timeline.bookmarks import name_open_page
 from app.terminal.views.wallet.wallet import WalletView
@@ -43,8 +38,6 @@ POLL_S: Final = 0.03
 """Interval of checking whether the run has opened."""
 REPORT_S: Final = 0.3
 """Interval of reporting the run's state to the page."""
-PROGRAM: Final = "program"
-"""URL fragment that continues the visitor's own run."""
 SHARE: Final = "timeline.bookmarks:share"
 MAX_QR_LETTERS: Final = 1000
 
@@ -56,7 +49,9 @@ class Opening(msgspec.Struct, frozen=True, rename="camel"):
     target: str
     """The URL fragment."""
     is_resumed: bool
-    """Whether the visitor has been here before, as after a reload."""
+    """Whether the visitor comes back to what was open last, as after a reload."""
+    run_id: str
+    """The run that this entry of the browser's history has shown; empty for a new entry."""
     is_touched: bool
     is_calm: bool
     size: tuple[int, int]
@@ -82,27 +77,13 @@ class TabApp(ChainroomApp):
             super().action_page(where, *given)
 
 
-def _prepare_last_run(opening: Opening, entry: dict[str, str], saves: Saves) -> bool:
-    """Return whether the program continues the last run, and make the run that the link means the last one."""
-    if "lesson" in entry:
-        with suppress(ChainroomError):  # the program reports what can't be read
-            return resume_lesson(saves, *read_assignment(opening.target))
-        return False
-    if opening.is_resumed:
-        return opening.target == PROGRAM or any(read_journal(path) for path in saves.directory.glob(f"*{SUFFIX}"))
-    has_coins = entry.get("view") == PAY and get_wallet_file().exists()
-    if opening.target == PROGRAM or has_coins:
-        with suppress(ChainroomError):
-            choose_own(saves)
-        return True
-    return False
-
-
 def prepare_program(opening: Opening) -> Job[ProgramStart]:
     """Compute the program for a link. Raises TooMuchWork."""
     saves = open_saves()
     entry = dict(parse_qsl(opening.target))
-    is_continued = "join" in entry or _prepare_last_run(opening, entry, saves)
+    is_continued = "join" in entry or choose_last_run(
+        saves, opening.target, opening.run_id, is_resumed=opening.is_resumed
+    )
     view = entry.get("view", "")
     problem = ""
     app: ChainroomApp
@@ -163,8 +144,10 @@ async def report_state(start: ProgramStart, opening: Opening) -> None:
         if position != name_open_page(app):
             position = name_open_page(app)
             write_whole(get_home() / POSITION_FILE, position.encode())
-        is_same_run = session.simulation.scenario.name == first.simulation.scenario.name
+        is_same_scenario = session.simulation.scenario.name == first.simulation.scenario.name
+        is_same_run = is_same_scenario and session.tag.is_visit == first.tag.is_visit
         state = arrival | _describe_screen(app)
+        state["runId"] = session.tag.id
         state["isVerified"] = is_verified and session is first
         state["hasMoved"] = app.autosave.is_on and not is_same_run  # a class changes its run itself
         state["hasLeft"] = (app.get_view_name(), session.cursor_us) != opened

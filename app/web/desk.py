@@ -25,7 +25,7 @@ from app.base.storage.file_names import remove_suffix
 from app.base.storage.texts import read_text
 from app.course.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known
 from app.course.editions import find_present_revision
-from app.course.exam_lock import describe_opening, has_opened, is_key, is_locked, make_timed_code
+from app.course.exam_lock import describe_opening, is_key, is_locked, make_timed_code
 from app.course.homework.assignment import parse_code
 from app.course.homework.class_list import ClassList, read_class_list
 from app.course.homework.class_results import Decisions
@@ -287,9 +287,7 @@ class Desk:
             "isLocked": is_locked(code),
             "hasKey": any(is_key(key, code) for key in self.choices.keys),
         }
-        is_saved = any(code == saved for _, saved in self.choices.assignments)
-        is_open = not is_locked(code) if is_saved else has_opened(code)  # the address is like --code
-        if chosen.has_tasks and is_open and code != self.choices.reused_code:
+        if chosen.has_tasks and not is_locked(code) and code != self.choices.reused_code:
             return sitting | {"hasOpened": True}
         link = partial(write_set_link, self._site, chosen)
         members = class_list.members if class_list else ()

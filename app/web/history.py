@@ -33,12 +33,7 @@ class Visits:
 def read_visits(saves: Saves, present: str = "") -> Visits:
     """Return which lessons are finished or begun, and where to go on, perhaps from a present one."""
     attempts = read_attempts(saves)
-    done, _ = read_history(attempts)
-    finished = {**done, **list_results(attempts)}
-    begun = {attempt.lesson for attempt in attempts if not attempt.student} - {*done, *list_tasks()}
-    for name, sitting in describe_sittings(attempts).items():
-        if name not in finished and any(row.state != "open" for row in sitting.rows):
-            begun.add(name)
+    finished, begun = read_progress(attempts)
     course = [name for unit in read_units() for name in unit.lessons]
     stored = {attempt.lesson for attempt in attempts} | {*find_own_lessons()}
     return Visits(
@@ -48,6 +43,17 @@ def read_visits(saves: Saves, present: str = "") -> Visits:
         next=choose_next(course, finished, present),
         resume=_find_resume(saves, attempts, begun),
     )
+
+
+def read_progress(attempts: list[SavedAttempt]) -> tuple[dict[str, str], set[str]]:
+    """Return the finished lessons and exams, as ``Visits`` has them, and the begun ones."""
+    done, _ = read_history(attempts)
+    finished = {**done, **list_results(attempts)}
+    begun = {attempt.lesson for attempt in attempts if not attempt.student} - {*done, *list_tasks()}
+    for name, sitting in describe_sittings(attempts).items():
+        if name not in finished and any(row.state != "open" for row in sitting.rows):
+            begun.add(name)
+    return finished, begun
 
 
 def _find_resume(saves: Saves, attempts: list[SavedAttempt], begun: set[str]) -> str:

@@ -6,6 +6,7 @@ from pathlib import Path
 from playwright.async_api import Page, expect
 
 from app.base.storage.throwaway_file import THROWAWAY_FILE
+from tests.app.course.homework.homework_files import pack, play_homework
 from tests.browser.host import serve_folder
 from tests.browser.waiting import poll
 from tests.browser.xterm import run_python
@@ -20,6 +21,34 @@ async def export(page: Page, target: Path) -> list[str]:
     await (await download.value).save_as(target)
     with zipfile.ZipFile(target) as archive:
         return archive.namelist()
+
+
+async def choose(page: Page, file: Path) -> None:
+    async with page.expect_file_chooser() as chooser:
+        await page.get_by_role("button", name="Import").tap()
+    await (await chooser.value).set_files(file)
+
+
+async def test_an_import_that_waits_for_python_is_done_or_asked_for_again(site, phone, request, tmp_path: Path) -> None:
+    file = tmp_path / "chainroom"  # it has lost its suffix
+    file.write_bytes(pack({"saves/merkle.json": play_homework("", "merkle")}))
+    backup = phone.locator("#backup")
+    await phone.add_init_script(WITHOUT_PYTHON)
+    with serve_folder(request.config.rootpath / "try") as host:
+        await phone.goto(f"{host.url}#course")
+        host.behind_sign_in.add("worker.js")
+        await choose(phone, file)
+        await expect(backup).to_contain_text("“chainroom” is not imported yet.")
+        await expect(backup).to_contain_text("couldn't start")
+        host.behind_sign_in.clear()
+        await phone.get_by_role("button", name="Try again").tap()
+        await expect(phone.locator("#notice")).to_contain_text("Not imported, since the page was reloaded: “chainroom”.")
+
+        await choose(phone, file)
+        await expect(backup).to_contain_text("is not imported yet")
+        assert "saves/merkle.json" in await export(phone, tmp_path / "backup.zip")
+        await expect(backup).to_contain_text("Your progress has arrived: 1 finished lesson")
+        await expect(phone.locator("#lessons")).to_contain_text("1 of ")
 
 
 async def test_progress_moves_to_another_browser_without_the_program(site, open_page, request, tmp_path: Path) -> None:
@@ -41,9 +70,8 @@ async def test_progress_moves_to_another_browser_without_the_program(site, open_
         await expect(first.locator("#notice")).not_to_contain_text("throwaway")
 
         await second.goto(f"{host.url}#course")
-        async with second.expect_file_chooser() as chooser:
-            await second.get_by_role("button", name="Import").tap()
-        await (await chooser.value).set_files(tmp_path / "backup.zip")
+        await choose(second, tmp_path / "backup.zip")
+        await expect(second.locator("#notice")).to_contain_text("Your progress has arrived: 1 begun lesson")
         await expect(second.locator(".trail a[href='#lesson=forks']").first).to_contain_text("begun")
         assert not await run_python(second, "import sys; 'textual' in sys.modules")
 

@@ -7,6 +7,7 @@ import shutil
 import time
 from datetime import datetime
 from pathlib import Path
+from zipfile import ZipFile
 from zoneinfo import ZoneInfo
 
 from playwright.async_api import Page, expect
@@ -363,6 +364,46 @@ async def test_a_resit_keeps_the_key_of_the_bookmark_that_it_was_made_from(site:
         await tick(page, LESSON.title)
         await expect(page.get_by_role("button", name="Make the links")).to_be_visible()
         assert await page.evaluate("[...namedCodes]") == [code]
+
+
+async def download_package_code(page: Page, button: str = "Download a SCORM package") -> str:
+    """Return the code in the package, once the desk shows it and its address has it."""
+    with ZipFile(io.BytesIO(await download(page, button))) as package:
+        code = re.search(r"code=(\w+)", package.read("index.html").decode())[1]
+    await expect(page.locator("#desk-package-code b")).to_have_text(code)
+    await expect(page).to_have_url(re.compile(f"&package={code}$"))
+    return code
+
+
+async def test_a_package_keeps_its_code_and_an_exams_links_never_take_it(site: None, desktop: Page, request) -> None:
+    page = desktop
+    with serve_folder(request.config.rootpath / "try") as host:
+        await page.goto(f"{host.url}#desk={SHORT_EXAM.name}")
+        await page.get_by_text("Or put them into your platform").click()
+        await expect(page.locator("#desk-package")).to_contain_text("their mark as soon as they finish")
+        code = await download_package_code(page)
+        await page.get_by_label("Results open on").fill(OPENING)
+        await page.get_by_role("button", name="Make the links").click()
+        await expect(page.locator("#class-link code")).not_to_contain_text(code)
+        assert await download_package_code(page) == code
+        bookmark = page.url
+        assert await download_package_code(page, "Download with a new code") != code
+        await page.get_by_label("Code for the next download").select_option(code)
+        assert await download_package_code(page) == code
+
+        # Another computer has only the bookmark.
+        await page.evaluate("localStorage.clear()")
+        await page.get_by_role("button", name="Clear the desk").click()
+        await page.goto(bookmark)
+        await page.get_by_text("Or put them into your platform").click()
+        assert await download_package_code(page) == code
+
+        # Release 0.14.0 had a package's code in the address as that of the links, and 0.15.0 stored a single one.
+        await page.evaluate(f"localStorage['chainroom codes'] = JSON.stringify({{'scorm={SHORT_EXAM.name}': 'm8'}})")
+        await page.goto(f"{host.url}#desk={SHORT_EXAM.name}&code=k7")
+        await expect(page.locator("#desk-open-code")).to_contain_text("The code k7 has no time")
+        await expect(page.locator("#class-link")).to_have_count(0)
+        assert await download_package_code(page) == "m8"
 
 
 async def test_asks_recalls_and_offers_every_file(site: None, desktop: Page, request) -> None:

@@ -291,3 +291,39 @@ def test_file_names_suit_common_web_hosts(request: pytest.FixtureRequest) -> Non
     names = [path.name for path in (request.config.rootpath / "try").rglob("*")]
     assert ".nojekyll" in names
     assert [name for name in names if name.startswith("_") or name.endswith(".mjs")] == []
+
+
+async def test_pay_someone_and_a_reload_continue_the_network(serve, desktop: Page) -> None:
+    page = desktop
+    site = f"{serve().url}/try/"
+
+    async def read_run_id() -> str:
+        return await poll(lambda: page.evaluate("history.state?.runId"), bool)
+
+    async def open_lesson_and_reload() -> None:
+        """The lesson turns the run's journal into a save."""
+        other = await page.context.new_page()
+        await other.goto(f"{site}#lesson=forks")
+        await poll(lambda: page.evaluate(KEPT), lambda files: '{"view":{' not in files)
+        await other.close()
+        await page.reload()
+
+    await page.goto(f"{site}#scenario=classroom&view=pay")
+    await see(page, "spendable 100")
+    own = await read_run_id()
+    await wait_until_kept(page, "request-coins")
+    await page.goto("about:blank")
+    await page.goto(site)
+    await page.get_by_role("link", name="Pay someone You get").click()
+    assert await read_run_id() == own
+
+    await page.evaluate("location.hash = '#play=a-fork&view=pay'")
+    assert await read_run_id() != own
+    await page.evaluate("location.hash = '#scenario=quiet&view=wallet'")
+    await see(page, "Quiet")
+    quiet = await read_run_id()
+    assert quiet != own
+    await wait_until_kept(page, quiet)
+    await open_lesson_and_reload()
+    await see(page, "Quiet")
+    assert await run_python(page, "from app.tab.main import visit; visit.app.session.tag.id") == quiet

@@ -15,15 +15,17 @@ from app.base.storage.saves import Saves
 from app.base.storage.settings import Settings
 from app.base.storage.throwaway_file import StoredPhrase, ThrowawayFile
 from app.base.storage.wallet_files import choose_path, list_wallets
+from app.course.catalogue import find_lesson
 from app.run.contracts.own_contracts import read_own, write_own
 from app.tab.export import build_export
-from app.tab.merge import Merge, import_archive, read_export
+from app.tab.merge import Merge, import_archive, import_file, is_export, read_export
 from app.views.wallet.address_book import AddressBook
 from app.views.wallet.labels import LabelBook
 from app.views.wallet.scheduled_payments import Schedule
 from chain.ledger.actions import Transfer
 from chain.replay import Bookmark, record
 from chain.wallet.secret import Secret
+from tests.app.course.homework.homework_files import play_homework
 from tests.helpers.runs import begin
 
 PHRASES = {
@@ -145,6 +147,25 @@ def test_names_only_what_was_restored(fill: Fill, names: list[str], expected: st
     export = read_files(fill("Omar"))
     fill("Maya")
     assert expected in import_archive({name: export.get(name, b"") for name in names})
+
+
+def test_names_the_progress_as_the_map_does(fill: Fill) -> None:
+    export = {"saves/merkle.json": play_homework("", "merkle"), "saves/a.json": play_homework("Ana", "merkle")}
+    home = fill("Maya")
+    (home / "saves/merkle.json").write_bytes(play_homework("Ben", "merkle"))
+    assert import_archive(export | {"themes/a.toml": b""}, is_on_map=True) == (
+        f"Your progress has arrived: 1 finished lesson (“{find_lesson('merkle').title}”), the homework of Ana. "
+        "Loaded 1 theme."
+    )
+
+
+def test_the_map_says_when_no_progress_has_arrived(fill: Fill) -> None:
+    fill("Maya")
+    assert import_archive({"themes/a.toml": b""}, is_on_map=True) == "No progress was loaded. Loaded 1 theme."
+    for content in (b"%PDF", pack({"xl/workbook.xml": b""})):
+        assert not is_export(content)
+        assert import_file("a", content, is_on_map=True).startswith("No progress was loaded. “a” is not an export.")
+    assert is_export(pack({"saves/a.json": b""}))
 
 
 def test_says_that_another_zip_file_is_not_an_export(fill: Fill) -> None:

@@ -58,7 +58,7 @@ def test_shows_a_mark_with_two_decimals(desk: Desk) -> None:
 
 def test_a_whole_unit_goes_by_its_name(desk: Desk) -> None:
     exam = list_exams()["exam-ledger"]
-    desk.choices = Choices((*exam.units[0].lessons, exam.name), code="k7")
+    desk.choices = Choices((*exam.units[0].lessons, exam.name), code="k7", reused_code="k7")
     assert desk.describe()["links"][0] == ("Ana", "https://example.org/#set=unit-ledger&code=k7&student=Ana")
 
 

@@ -2,10 +2,15 @@
 import { byId, h } from "../components/dom.js";
 import { callWhenReady } from "./engine.js";
 import { Loading } from "./parts.js";
+import { store } from "./state.js";
+import { listWaitingFiles } from "./waiting.js";
 
 async function importFile({ target }) {
   const [file] = target.files;
-  if (file) callWhenReady("restore", file.name, new Uint8Array(await file.arrayBuffer()));
+  if (!file) return;
+  const isOnMap = store.state.route.kind !== "program";
+  store.update({ importReports: [] });
+  callWhenReady("restore", file.name, new Uint8Array(await file.arrayBuffer()), isOnMap);
   target.value = "";
 }
 
@@ -14,7 +19,10 @@ export const FileField = () => h("input", { id: "file", type: "file", hidden: tr
 export const chooseFile = () => byId("file").click();
 
 /** @param {import("./state.js").State} state */
-export function Backup({ engine, awaitedCall, unsaved }) {
+export function Backup(state) {
+  const { engine, awaitedCalls, importReports, notice, unsaved } = state;
+  const reports = importReports.filter((report) => report !== notice);
+  const notes = [...reports, ...listWaitingFiles(state).map((file) => `“${file}” is not imported yet.`)];
   return h(
     "section",
     { id: "backup", "aria-label": "Backup" },
@@ -26,6 +34,7 @@ export function Backup({ engine, awaitedCall, unsaved }) {
       h("button", { type: "button", onclick: () => callWhenReady("back_up") }, "Export"),
       h("button", { type: "button", onclick: chooseFile }, "Import"),
     ),
-    awaitedCall && Loading(engine),
+    notes.map((note) => h("p", null, note)),
+    awaitedCalls.length > 0 && Loading(engine),
   );
 }

@@ -47,10 +47,23 @@ export function keepCode(/** @type {string[]} */ lessons, /** @type {string} */ 
 /** Store the key that is held for a code. */
 export const keepKey = (/** @type {string} */ code) => keep(KEYS, code, getKeys().get(code));
 
-/** A package's code has no time, so it is kept apart, and links never use it. */
-export const findPackageCode = (/** @type {string[]} */ lessons) => recall(CODES)[nameAssignment(lessons, "scorm")];
-export const keepPackageCode = (/** @type {string[]} */ lessons, /** @type {string} */ code) =>
-  keep(CODES, nameAssignment(lessons, "scorm"), code);
+/**
+ * The codes of packages are kept apart, so that links never take one. Up to 0.15.0, a single one was stored.
+ * @returns {string[]} The one that was used last comes last.
+ */
+export const listPackageCodes = (/** @type {string[]} */ lessons) =>
+  [recall(CODES)[nameAssignment(lessons, "scorm")] ?? []].flat();
+
+export function keepPackageCode(/** @type {string[]} */ lessons, /** @type {string} */ code) {
+  const others = listPackageCodes(lessons).filter((own) => own !== code);
+  keep(CODES, nameAssignment(lessons, "scorm"), [...others, code]);
+}
+
+/** Return the codes with which the links and the package of some lessons go on. */
+export const findLatestCodes = (/** @type {string[]} */ lessons) => ({
+  code: listCodes(lessons).at(-1) ?? "",
+  packageCode: listPackageCodes(lessons).at(-1) ?? "",
+});
 
 export function holdKey(/** @type {string | null} */ code, /** @type {string | null} */ key) {
   if (code && key) held[code] = key;

@@ -1,13 +1,11 @@
 // The desk's third step: the code of the assignment, and its links.
 import { h, plural } from "../components/dom.js";
-import { findPackageCode, listCodes, NO_CODE } from "./desk-codes.js";
-import { Button, download, Problem, Step } from "./desk-parts.js";
+import { listCodes } from "./desk-codes.js";
+import { Button, download, Problem, Row, Step } from "./desk-parts.js";
 import { call, chooseAtDesk } from "./engine.js";
 import { showNotice, store } from "./state.js";
 
 /** @import {State} from "./state.js" */
-
-const Row = (...buttons) => h("div", { class: "row" }, buttons);
 
 async function copy(title, text) {
   try {
@@ -30,7 +28,11 @@ function NewCode({ choices, view, codeProblem }, label, props = {}) {
   };
   const question = [
     h("label", null, "Results open on", h("input", { type: "datetime-local", max: "2099-12-31T23:59" })),
-    h("p", { class: "weak" }, "Until then, only you see marks and solutions. Choose a time after the last hand-in."),
+    h(
+      "p",
+      { class: "weak" },
+      "Until then, the links show no marks or solutions. Choose a time after the last hand-in.",
+    ),
   ];
   return h(
     "div",
@@ -175,24 +177,4 @@ export function Links(desk) {
   const { classLink, links } = desk.view;
   const summary = links ? plural(links.length, "link") : classLink && "1 link";
   return Step("desk-links", 3, "Send the links", summary, buildContent(desk));
-}
-
-export function Scorm() {
-  const onclick = () => {
-    const { lessons, code } = store.state.desk.choices;
-    const hasLinks = !["", NO_CODE].includes(code);
-    call("at_desk", "download_package", hasLinks ? code : (findPackageCode(lessons) ?? ""));
-  };
-  return h(
-    "details",
-    null,
-    h("summary", null, "Or put them into your platform, without links or hand-ins"),
-    h(
-      "p",
-      null,
-      "The score is reported by the student's browser, and is not verified. ",
-      h("a", { href: "manual/embedding.html#scorm", target: "_blank" }, "How it works"),
-    ),
-    Row(Button("Download a SCORM package", onclick)),
-  );
 }

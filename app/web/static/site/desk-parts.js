@@ -21,3 +21,5 @@ export function Step(id, number, title, summary, ...content) {
     content,
   );
 }
+
+export const Row = (...buttons) => h("div", { class: "row" }, buttons);

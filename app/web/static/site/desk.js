@@ -7,7 +7,8 @@ import { dropHeldKeys } from "./desk-codes.js";
 import { DropZone, FileButton } from "./desk-files.js";
 import { Gradebook, MarksButtons } from "./desk-gradebook.js";
 import { EncodingChooser, LettersQuestion } from "./desk-letters.js";
-import { Links, Scorm } from "./desk-links.js";
+import { Links } from "./desk-links.js";
+import { Package } from "./desk-package.js";
 import { Button, download, PRIVATE, Problem, Step } from "./desk-parts.js";
 import { Locked, Misconceptions, Notes, Problems, Results } from "./desk-results.js";
 import { call, chooseAtDesk } from "./engine.js";
@@ -78,7 +79,9 @@ async function addLessons(files) {
 }
 
 /** @param {State["desk"]} desk */
-function Lessons({ choices: { lessons: chosen }, view, lessonProblem }) {
+function Lessons(desk) {
+  const { view, lessonProblem } = desk;
+  const chosen = desk.choices.lessons;
   const own = view?.own ?? [];
   const known = [...COURSE, ...own.map((lesson) => lesson.name)];
   const lacking = chosen.filter((name) => !known.includes(name));
@@ -101,7 +104,7 @@ function Lessons({ choices: { lessons: chosen }, view, lessonProblem }) {
     lacking.map((name) => Tick(chosen, [name], view?.titles[name] ?? name, "From your bookmark")),
     view && FileButton("desk-own", "Add a lesson of your own…", addLessons, { accept: ".toml,.txt" }),
     Problem(lessonProblem || view?.problems.lessons),
-    view && chosen.length > 0 && Scorm(),
+    view && chosen.length > 0 && Package(desk),
   );
 }
 

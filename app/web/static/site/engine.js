@@ -5,11 +5,20 @@ import { COMMIT, enqueue, isCommitting } from "../components/figures/gestures.js
 import { revealMessage } from "../components/form.js";
 import { Run } from "../components/life-cycle.js";
 import { createWorker } from "./create-worker.js";
-import { getKeys, holdKey, keepCode, keepKey, keepPackageCode, listAssignments, listCodes } from "./desk-codes.js";
-import { parseLesson, remember, SITE } from "./routes.js";
+import {
+  findLatestCodes,
+  getKeys,
+  holdKey,
+  keepCode,
+  keepKey,
+  keepPackageCode,
+  listAssignments,
+} from "./desk-codes.js";
+import { linkToDesk, parseLesson, remember, SITE } from "./routes.js";
 import { keepVisits, NEW_PAGE, NEW_PROGRAM, showNotice, store, updateDesk } from "./state.js";
 import { getTerminal, loadTerminal } from "./terminal.js";
 import { canReload, keepFile, keepPage } from "./updates.js";
+import { reportImport, setAwaitedCalls } from "./waiting.js";
 
 /** @import {State} from "./state.js" */
 
@@ -40,7 +49,8 @@ export function call(/** @type {string} */ name, ...values) {
 export function callWhenReady(/** @type {string} */ name, ...values) {
   const { phase } = store.state.engine;
   if (phase === "ready") return call(name, ...values);
-  store.update({ awaitedCall: [name, ...values] });
+  const isRepeated = values.length === 0 && store.state.awaitedCalls.at(-1)?.[0] === name;
+  if (!isRepeated) setAwaitedCalls([...store.state.awaitedCalls, [name, ...values]]);
   if (phase !== "loading") startEngine();
 }
 
@@ -71,13 +81,12 @@ function sendGesture() {
 /** Pass on what the teacher has ticked or typed. The address names the assignment, and has her key, for a bookmark. */
 export function chooseAtDesk(changes) {
   const before = store.state.desk.choices;
-  const code = changes.code ?? (changes.lessons ? (listCodes(changes.lessons).at(-1) ?? "") : before.code);
-  const choices = { ...before, matches: code === before.code ? before.matches : {}, ...changes, code };
-  const names = choices.lessons.map(encodeURIComponent).join(",");
+  const known = changes.lessons ? findLatestCodes(changes.lessons) : before;
+  const code = changes.code ?? known.code;
+  const packageCode = changes.packageCode ?? known.packageCode;
+  const choices = { ...before, matches: code === before.code ? before.matches : {}, ...changes, code, packageCode };
   const keys = getKeys();
-  const key = encodeURIComponent(keys.get(code) ?? "");
-  const target = `desk=${names}${code && `&code=${encodeURIComponent(code)}`}${key && `&key=${key}`}`;
-  if (store.state.route.kind === "desk") remember({}, names ? `#${target}` : "#desk");
+  if (store.state.route.kind === "desk") remember({}, linkToDesk(choices, keys.get(code)));
   updateDesk({ choices, codeProblem: "" });
   if (store.state.engine.phase === "ready")
     call("at_desk", "choose", JSON.stringify({ ...choices, keys: [...keys.values()], assignments: listAssignments() }));
@@ -89,9 +98,8 @@ const RECEIVERS = {
   write: (text) => getTerminal()?.write(text),
   progress: (progress) => setEngine({ progress }),
   ready() {
-    const { awaitedCall } = store.state;
-    if (awaitedCall) call(...awaitedCall);
-    store.update({ awaitedCall: null });
+    for (const awaited of store.state.awaitedCalls) call(...awaited);
+    setAwaitedCalls([]);
     setEngine({ phase: "ready" });
     call("report_history");
   },
@@ -120,7 +128,13 @@ const RECEIVERS = {
     if (inUse && store.state.desk.view.code)
       showNotice(`These are new links. The earlier ones have the code ${inUse}.`);
   },
-  deskPackageCode: (code) => keepPackageCode(store.state.desk.choices.lessons, code),
+  deskPackageCode({ lessons, code }) {
+    keepPackageCode(lessons, code);
+    const { lessons: ticked, packageCode: earlier } = store.state.desk.choices;
+    if (String(ticked) !== String(lessons)) return;
+    chooseAtDesk({ packageCode: code });
+    if (earlier && earlier !== code) showNotice(`This is a new package. The earlier one has the code ${earlier}.`);
+  },
   deskLesson({ name, problem }) {
     updateDesk({ lessonProblem: problem });
     if (name) chooseAtDesk({ lessons: [...new Set([...store.state.desk.choices.lessons, name])] });
@@ -145,10 +159,11 @@ const RECEIVERS = {
     if (code) RECEIVERS.crashed("The terminal program has ended.");
     else if (store.state.route.kind === "program") location.hash = "";
   },
+  importReport: reportImport,
   imported(text) {
     const { route } = store.state;
     closeRun();
-    showNotice(text);
+    reportImport(text);
     call("report_history");
     if (route.kind === "program" && !route.target.startsWith("join=")) remember({}, `#${OWN}`); // a class goes on
     const target = location.hash.slice(1);
@@ -241,7 +256,8 @@ export async function tryAgain() {
   const { route, isRevisit } = store.state;
   const isUnopened = route.kind === "program" && !isRevisit && !lastTarget;
   if (isUnopened) history.replaceState(null, ""); // or the last run would be resumed in place of the link
-  store.update({ unsaved: { problem: "", isAtRisk: false } }); // the changes have ended with the worker
+  // Nothing is left to ask about: the changes have ended with the worker, and the next page asks for a waiting file.
+  store.update({ unsaved: { problem: "", isAtRisk: false }, awaitedCalls: [] });
   location.reload();
 }
 
@@ -278,24 +294,32 @@ export function openOwn() {
 }
 
 /** @param {State} state */
-function openProgram({ isRevisit }, target) {
+function openProgram({ isRevisit, program }, target) {
   const terminal = getTerminal();
   if (!terminal) return;
   if (running?.kind === "program" && [running.key, OWN].includes(target)) {
     running.key = target;
+    rememberRun(target, program.runId);
     return;
   }
-  const isReturn = isRevisit && target === lastTarget && !/^(lesson|join|play)=/.test(target);
+  const wasOpenLast = [lastTarget, OWN].includes(target) || !lastTarget;
   const opening = {
     ticket: begin({ kind: "program", key: target }),
-    target: isReturn ? OWN : target,
-    isResumed: isRevisit && (isReturn || !lastTarget || target === OWN),
+    target,
+    isResumed: isRevisit && wasOpenLast,
+    runId: history.state?.runId ?? "",
     isTouched: matchMedia("(pointer: coarse)").matches,
     isCalm: matchMedia("(prefers-reduced-motion: reduce)").matches,
     size: terminal.fit(),
   };
   lastTarget = target;
   call("open_program", JSON.stringify(opening));
+}
+
+/** Tie this entry of the history to its run, so that a reload or Back doesn't start another in its place. */
+function rememberRun(/** @type {string} */ target, /** @type {string} */ runId) {
+  const isAtEntry = location.hash === `#${target}`; // the route follows the address a little later
+  if (runId && isAtEntry && history.state?.runId !== runId) remember({ runId });
 }
 
 /** Open a run, and return its ticket. */
@@ -320,9 +344,10 @@ let deskRoute = null;
 function followDesk(route, hasStarted) {
   const isNew = route !== deskRoute;
   deskRoute = route;
-  const { lessons, code, key } = route;
+  const { lessons, code, key, packageCode } = route;
   if (isNew) holdKey(code, key);
-  if (isNew || hasStarted) chooseAtDesk(isNew && lessons.length > 0 ? { lessons, code } : {});
+  if (isNew && packageCode) keepPackageCode(lessons, packageCode); // ticking a lesson takes it out of the address
+  if (isNew || hasStarted) chooseAtDesk(isNew && lessons.length > 0 ? { lessons, code, packageCode } : {});
 }
 
 /**

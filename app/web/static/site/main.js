@@ -18,6 +18,7 @@ import { getSetTitle, SetPage } from "./set.js";
 import { ShareDialog } from "./share.js";
 import { NEW_PAGE, store } from "./state.js";
 import { getTerminal } from "./terminal.js";
+import { listWaitingFiles, reportDroppedFiles } from "./waiting.js";
 import { WHO_TITLE, WhoPage } from "./who.js";
 
 /** @import {State} from "./state.js" */
@@ -135,7 +136,8 @@ function draw(state, before) {
   if (mayTakeFocus()) moveFocus(state, before, focused);
   Object.assign(root.dataset, { engine: state.engine.phase, height: program.height, digest: program.digest });
   getTerminal()?.field.setAttribute("inputmode", program.isTyping ? "text" : "none"); // phones hide their keyboard
-  const asksFirst = unsaved.isAtRisk && !IS_FRAMED; // a frame would hold up its host
+  const hasWorkAtRisk = unsaved.isAtRisk || listWaitingFiles(state).length > 0;
+  const asksFirst = hasWorkAtRisk && !IS_FRAMED; // a frame would hold up its host
   window.onbeforeunload = asksFirst ? (event) => event.preventDefault() : null;
 }
 
@@ -175,6 +177,7 @@ function start() {
   byId("fallback").remove();
   remember({});
   startScreen(store, draw);
+  reportDroppedFiles();
   if (!IS_FRAMED && !(/** @type {any} */ (navigator).connection?.saveData)) startEngine();
   store.subscribe(followRoute);
   store.subscribe(passOnGuess);

@@ -4,7 +4,7 @@ import story from "OURS/story.js";
 /**
  * @typedef {{kind: "front", scene: number} | {kind: "course"} | {kind: "lesson", name: string, student: string, target: string}
  *   | {kind: "set", student: string, target: string} | {kind: "network", line: string, isShared: boolean}
- *   | {kind: "desk", lessons: string[], code: string | null, key: string | null}
+ *   | {kind: "desk", lessons: string[], code: string | null, key: string | null, packageCode: string | null}
  *   | {kind: "who", code: string, target: string}
  *   | {kind: "program", target: string}} Route
  */
@@ -23,6 +23,14 @@ export const linkToNetwork = (/** @type {string} */ line) => `#${line}&view=netw
 export const findListed = (/** @type {string} */ name) => [...LESSONS, ...EXAMS].find((entry) => entry.name === name);
 export const linkToLesson = (/** @type {string} */ name) =>
   `#${findListed(name)?.kind === "exam" ? "set" : "lesson"}=${name}`;
+
+/** Return the address that brings an assignment back, with the teacher's key. */
+export function linkToDesk({ lessons, code, packageCode }, key = "") {
+  if (lessons.length === 0) return "#desk";
+  const given = Object.entries({ code, key, package: packageCode }).filter(([, value]) => value);
+  const fields = given.map(([name, value]) => `&${name}=${encodeURIComponent(value)}`);
+  return `#desk=${lessons.map(encodeURIComponent).join(",")}${fields.join("")}`;
+}
 
 /** Return a link's target if it names a set, and otherwise nothing. */
 export const getSet = (/** @type {string} */ target) => (new URLSearchParams(target).has("set") ? target : "");
@@ -52,7 +60,7 @@ export function parseRoute(hash, remembered, lastScene = 0) {
   const code = fields.get("code");
   if (/^desk(=|$)/.test(target)) {
     const lessons = fields.get("desk")?.split(",").filter(Boolean) ?? [];
-    return { kind: "desk", lessons, code, key: fields.get("key") };
+    return { kind: "desk", lessons, code, key: fields.get("key"), packageCode: fields.get("package") };
   }
   if (/^(lesson|set)=/.test(target) && code && !fields.get("student")?.trim())
     return { kind: "who", code, target: target.replace(/&student=[^&]*/g, "") };

@@ -18,6 +18,7 @@ export const NEW_PROGRAM = {
   question: "",
   problem: "",
   payment: "",
+  runId: "",
   isVerified: false,
   hasMoved: false,
   hasLeft: false,
@@ -45,6 +46,7 @@ export const NEW_DESK = {
   choices: {
     lessons: /** @type {string[]} */ ([]),
     code: "",
+    packageCode: "",
     reusedCode: "",
     encoding: "",
     isAccepted: false,
@@ -98,8 +100,10 @@ export const store = createStore({
    * @type {{phase: "idle" | "loading" | "ready" | "failed", progress: number, problem: string, hasCrashed: boolean}}
    */
   engine: { phase: "idle", progress: 0, problem: "", hasCrashed: false },
-  /** @type {[string, ...any[]] | null} An export or import on the course map, while it waits for Python to start. */
-  awaitedCall: null,
+  /** @type {[string, ...any[]][]} Exports and imports, while they wait for Python to start; waiting.js */
+  awaitedCalls: [],
+  /** @type {string[]} What has become of the latest imports. */
+  importReports: [],
   /** Whether Python has been computing for a while without a sign of life. */
   isComputing: false,
   page: NEW_PAGE,

@@ -260,8 +260,9 @@ def test_a_saved_code_without_a_time_is_open(desk: Desk) -> None:
     assert (refused.exit_code, refused.stdout) == (1, "")
     assert re.search("has no time.*add --resit.*add --code k7", refused.stderr)
 
-    desk.choices = Choices((EXAM.name,), code="k7", assignments=(((EXAM.name,), "k7"),))
-    assert "classLink" not in desk.describe()
+    for stored in ((), (((EXAM.name,), "k7"),)):  # the address alone may have it
+        desk.choices = Choices((EXAM.name,), code="k7", assignments=stored)
+        assert "classLink" not in desk.describe()
 
 
 def test_only_an_exam_needs_a_time(desk: Desk) -> None:
