@@ -185,14 +185,14 @@ def _open_class(request: ServeRequest, saves: Saves, wanted: Scenario, on_progre
     if earlier is not None and earlier.document["scenario"]["network"]["nodes"] < world.node_count:
         note(
             f"The class now has {plural(world.node_count, 'node')}. Its payments were replayed on the larger network, "
-            "where different nodes found the blocks. Rewards may now differ. Your page names any missing payment."
+            "where different nodes found the blocks. Rewards may now differ. Your page names any unpaid payment."
         )
         if name := _keep(saves, earlier.document, "The smaller network"):
             note(f"The smaller network is saved as “{name}”.")
     elif earlier is not None and 0 < earlier.document["scenario"].get("seats", 0) < world.seat_count:
         note(
             f"The class now has room for {world.seat_count}. When the lesson ends, its payments will be replayed on a "
-            "larger network. Rewards may then differ, and your page will name any missing payment."
+            "larger network. Rewards may then differ, and your page will name any unpaid payment."
         )
     return session
 

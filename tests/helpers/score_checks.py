@@ -63,7 +63,7 @@ def _check_csv(text: str, sheet: ScoreSheet) -> None:
     header, *rows = csv.reader(io.StringIO(text))
     titles = [*(vote.question.ask for vote in sheet.list_questions()), *sheet.list_steps()]
     numbered = [f"{number}. {title}" for number, title in enumerate(titles, 1)]
-    if (titles or header[0] == "Question") and not sheet.list_reported():
+    if (titles or header[1] == "Answer") and not sheet.list_reported():
         questions = (row[0] for row in rows if not row[0].startswith("Drill "))
         compare("CSV questions", [*dict.fromkeys(questions)], numbered)
         return
