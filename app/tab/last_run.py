@@ -5,12 +5,14 @@ from typing import Final
 from urllib.parse import parse_qsl
 
 from app.base.storage.save_names import LAST
-from app.base.storage.saves import Saves
+from app.base.storage.saves import SaveDocument, Saves
 from app.course.homework.links import read_assignment
 from app.course.saving import resume_lesson
 from app.run.saves.last_run import choose_own, save_killed
 from app.run.saves.states import find_own, find_state, list_states
+from app.run.work import holds_work
 from chain.errors import ChainroomError
+from chain.scenario import convert_scenario
 
 PROGRAM: Final = "program"
 """URL fragment that continues the visitor's own run."""
@@ -40,10 +42,18 @@ def choose_last_run(saves: Saves, target: str, run_id: str, *, is_resumed: bool)
 
 def _choose_network(saves: Saves) -> bool:
     save_killed(saves)
-    if find_own(list_states(saves)) is None:
+    own = find_own(list_states(saves))
+    if own is None or _is_idle(own.document):
         return False
     choose_own(saves)
     return True
+
+
+def _is_idle(document: SaveDocument) -> bool:
+    """Return whether a network was only looked at, and has nobody who pays. Its faucet might never deliver."""
+    if holds_work(document):
+        return False
+    return not convert_scenario(document["scenario"], document["rules_version"]).traffic.rate_per_s
 
 
 def _choose_shown(saves: Saves, run_id: str) -> bool:

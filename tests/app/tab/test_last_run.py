@@ -44,6 +44,12 @@ def test_pay_someone_begins_a_network_only_for_a_visitor_without_one(saves: Save
     assert find_continued(saves, PAY, visit) == own
 
 
+@pytest.mark.parametrize(("scenario", "is_continued"), [("sandbox", True), ("quiet", False)])
+def test_a_network_that_was_only_watched_needs_people_who_pay(saves: Saves, scenario: str, is_continued: bool) -> None:
+    keep_run(saves, build_document(build_session(scenario, None, None)))
+    assert bool(find_continued(saves, PAY)) == is_continued
+
+
 @pytest.mark.parametrize(
     "target", ["scenario=classroom", "scenario=quiet&view=pay", "play=a-fork&view=pay", "moment:a"]
 )
