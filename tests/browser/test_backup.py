@@ -42,7 +42,9 @@ async def test_an_import_that_waits_for_python_is_done_or_asked_for_again(site, 
         await expect(backup).to_contain_text("couldn't start")
         host.behind_sign_in.clear()
         await phone.get_by_role("button", name="Try again").tap()
-        await expect(phone.locator("#notice")).to_contain_text("Not imported, since the page was reloaded: “chainroom”.")
+        await expect(phone.locator("#notice")).to_contain_text(
+            "Not imported, since the page was reloaded: “chainroom”."
+        )
 
         await choose(phone, file)
         await expect(backup).to_contain_text("is not imported yet")
