@@ -5,9 +5,13 @@ from contextlib import asynccontextmanager
 import pytest
 
 from app.base.storage.paths import get_saves
+from app.course.catalogue import find_listed_lesson
 from app.run.saves.starting import LIVE, Source
 from app.run.saves.states import list_states
+from app.server.classroom.bait import Bait
+from app.server.classroom.closing_drills import list_revealed
 from app.server.classroom.lifecycle import begin_class, delete_class
+from app.terminal.course.lesson import open_lesson
 from app.terminal.shell.forms import Dialog
 from chain.ledger.actions import Transfer
 from chain.units import MINUTE
@@ -233,3 +237,16 @@ async def test_undoing_in_a_class_does_not_call_the_run_that_is_left_by_the_name
         payments.request_coins(account.address)
         await player.press(*in_menu("Undo this payment"))
         await player.see("is kept in the run with the payment")
+
+
+async def test_a_lesson_that_is_opened_in_the_terminal_replaces_a_drill(home, tmp_path):
+    async with play(tmp_path, (80, 24), ("network",), scenario="class") as player:
+        await player.press(*in_menu("Let others join"))
+        await player.see("Join at")
+        await player.press("enter")
+        room = get_room(player.app)
+        await room.members.join(room.codes.compute(), "Ana")
+        room.show_drill(Bait(hands=(2, 9)))
+        open_lesson(player.app, find_listed_lesson("forks"))
+        await player.until(lambda: room.host.session.is_lesson)
+        assert (room.bait, [drill.result for drill in list_revealed(room)]) == (None, [(2, 9)])
