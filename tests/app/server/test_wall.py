@@ -82,14 +82,13 @@ async def test_every_moment_of_the_course_is_legible(walls: Walls) -> None:
     assert flaws == []
 
 
-@pytest.mark.parametrize(("height", "has_label"), [(720, False), (1440, True)])
-async def test_a_charts_zone_has_its_label_only_if_that_fits(walls: Walls, height: int, has_label: bool) -> None:
-    await walls.projector.set_viewport_size({"width": 1280, "height": height})
+async def test_a_charts_thin_zone_has_its_label(walls: Walls) -> None:
+    await walls.projector.set_viewport_size({"width": 1280, "height": 720})
     await walls.room.do("PUT", "/class/lesson", name="optimistic-rollup")
     while not await walls.projector.locator(".chart-zone").count():
         await walls.room.press_next()
         assert await walls.find_flaws("rollup") == []
-    assert await walls.projector.get_by_text("cheap enough").is_visible() == has_label
+    assert await walls.projector.get_by_text("cheap enough").is_visible()
 
 
 async def test_a_figure_takes_the_room_that_a_screen_has(walls: Walls) -> None:
