@@ -16,6 +16,8 @@ RULES_VERSION: Final = 9
 """The version of new runs."""
 OLDEST_RULES_VERSION: Final = 2
 """The oldest version that this release supports."""
+SAME_DEFAULTS_SINCE: Final = 8
+"""From this version on, a scenario reads as it does today. Raise it when a default changes."""
 
 
 @cache

@@ -2,16 +2,13 @@
 
 import signal
 from multiprocessing import parent_process
+from threading import Thread
 
 
 def watch_parent() -> None:
     """Make this worker end when its parent does, even if that is killed, and in the middle of a task."""
-    from multiprocessing.dummy import Process  # a thread, which browsers lack
-
     signal.signal(signal.SIGTERM, signal.SIG_DFL)  # a forked worker has the handlers of the user's script
-    watcher = Process(target=_end_with_parent)
-    watcher.daemon = True
-    watcher.start()
+    Thread(target=_end_with_parent, daemon=True).start()
 
 
 def _end_with_parent() -> None:

@@ -25,7 +25,7 @@ from app.run.tag import NO_LINK, is_lesson
 from app.run.work import has_commands
 from chain.errors import ChainroomError, InvalidReplay, InvalidScenario
 from chain.replay import Bookmark
-from chain.rules_version import RULES_VERSION
+from chain.rules_version import SAME_DEFAULTS_SINCE
 from chain.scenario import Scenario, apply_settings, build, convert_scenario
 from chain.simulation.commands import CommandEntry, SubmitTransaction, TakeNode
 from chain.simulation.simulation import Simulation
@@ -115,7 +115,7 @@ class ClassRequest(NamedTuple):
             return None
         if self.scenario is None:
             return nodes
-        if document["rules_version"] < RULES_VERSION:  # defaults have changed since, so only names can be compared
+        if document["rules_version"] < SAME_DEFAULTS_SINCE:  # so only names can be compared
             return nodes if self.scenario.name == scenario.name else None
         ledger = replace(self.scenario.ledger, chain_id=scenario.ledger.chain_id)
         named = replace(self.scenario, ledger=ledger, is_own=scenario.is_own)  # older saves don't record it
