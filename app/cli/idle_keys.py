@@ -24,6 +24,7 @@ from chain.units import NEVER
 Reasons = dict[str, str]
 """By key, the end of the sentence "… has no effect"."""
 _MINED: Final = ("ghost", "proof-of-work")
+_STAKED: Final = ("delegated-proof-of-stake", "proof-of-stake", "snowman", "tendermint")
 _HASH_RATES: Final = "nodes.hash_rate_per_s nodes.hash_rate_deviation_percent"
 _STAKES: Final = "nodes.stake_coins nodes.stakes_coins"
 _CLIQUE: Final = "consensus.epoch_blocks consensus.wiggle consensus.fork_choice consensus.confirmations"
@@ -124,7 +125,7 @@ def _iter_protocol_conditions(scenario: Scenario) -> Iterator[tuple[str, bool, s
     for key in scenario.consensus:
         owners = [name for name, entry in PROTOCOLS.items() if key in entry.parameters.__struct_fields__]
         yield f"consensus.{key}", protocol not in owners, f"unless consensus.protocol is {' or '.join(owners)}"
-    if PROTOCOLS[protocol].file is not None:  # nobody knows what its code reads
+    if protocol not in (*_MINED, *_STAKED, *ONE_VOTE_EACH):  # nobody knows what its code reads
         return
     has_equal_votes = protocol in ONE_VOTE_EACH and scenario.nodes.stake_coins > 0
     yield "nodes.stake_coins", has_equal_votes, f"under {protocol}, where any stake above 0 gives one vote"

@@ -45,7 +45,8 @@ from app.run.saves.starting import name_chain
 from app.run.sharing import is_line
 from app.run.snapshots.checkpoints import Checkpoints
 from app.run.snapshots.run_cache import cache_run, skip_ahead
-from chain.consensus.protocol_file import MissingProtocol, find_file_name
+from chain.consensus.protocol_file import MissingProtocol
+from chain.consensus.traits import Production
 from chain.errors import InvalidReplay
 from chain.lab.finality_words import CORRECTIONS
 from chain.replay import Replay, record
@@ -111,9 +112,9 @@ def run(
 
 
 def _note_refusals(simulation: Simulation) -> None:
-    """Tell the author of a protocol file what the nodes have refused, which is often why nothing happens."""
+    """Tell the author of a new protocol what the nodes have refused, which is often why nothing happens."""
     refused = simulation.world.refusals.items
-    if refused and find_file_name(simulation.world.consensus.name):
+    if refused and simulation.world.consensus.traits.production is Production.UNKNOWN:
         note(f"Refused blocks and messages: {len(refused)}. The first, a {refused[0].kind}: {refused[0].error}")
 
 

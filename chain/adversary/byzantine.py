@@ -242,3 +242,10 @@ class WrongClock(Byzantine):
                 yield replace(effect, at_us=TimeUs(max(view.now_us, effect.at_us - ahead_us)))
             else:
                 yield effect
+
+
+def is_dishonest(agent: Agent | None) -> bool:
+    """Return whether an agent breaks the protocol. One that only has a wrong clock follows it."""
+    while isinstance(agent, WrongClock):
+        agent = agent.honest
+    return isinstance(agent, Byzantine)

@@ -12,7 +12,7 @@ To ship a protocol file with chainroom:
 3. In app/terminal/shell/rules.toml, explain its own rules, and add its sentence to ``consensus/fork-choice`` and
    ``consensus/finality``.
 4. Run ``python tools/generate.py``, and ``pytest -k NAME``: many tests run once for each protocol. Also plant a bug
-   in it, in tests/chain/lab/chaos/planted_bugs.py.
+   in it, in tests/chain/lab/chaos/planted_bugs.toml.
 """
 
 from collections.abc import Callable

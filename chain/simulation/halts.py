@@ -84,7 +84,7 @@ def list_gaps(world: World, canonical: Sequence[BlockRecord]) -> list[Gap]:
     kept = {record.index for record in canonical}
     times_us = [TimeUs(0)]
     height = 0
-    for record, joined_us in sorted(Joining(world).list_joined(), key=itemgetter(1)):
+    for record, joined_us in sorted(Joining(world).list_growth(), key=itemgetter(1)):
         if record.index in kept or record.height > height:
             times_us.append(joined_us)
             height = max(height, record.height)
@@ -93,7 +93,7 @@ def list_gaps(world: World, canonical: Sequence[BlockRecord]) -> list[Gap]:
 
 def has_losing_blocks(world: World, gap: Gap) -> bool:
     """Return whether blocks were added in a gap. They have all lost, and none was the first at its height."""
-    return any(gap.since_us < joined_us < gap.until_us for _, joined_us in Joining(world).list_joined())
+    return any(gap.since_us < joined_us < gap.until_us for _, joined_us in Joining(world).list_growth())
 
 
 def list_halts(world: World, gaps: Sequence[Gap]) -> list[Gap]:

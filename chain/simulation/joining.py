@@ -61,6 +61,14 @@ class Joining:
         timed = zip(records, self.compute_times(records), strict=True)
         return [(record, joined_us) for record, joined_us in timed if joined_us < NEVER]
 
+    def list_growth(self) -> list[tuple[BlockRecord, TimeUs]]:
+        """Return the same as signs of progress, which a block from the future is not while it waits for the clocks."""
+        world = self._world
+        if world.tables.clocks is None:
+            return self.list_joined()
+        timed = ((record, max(joined_us, world.get_observed_us(record))) for record, joined_us in self.list_joined())
+        return [(record, TimeUs(counted_us)) for record, counted_us in timed if counted_us <= world.now_us]
+
     def count_steps(self, times_us: Collection[int]) -> int:
         """Return how often the chain grew, given when its blocks joined.
 

@@ -163,7 +163,7 @@ def _may_be_unlucky(world: World) -> bool:
 
 def _iter_finals(world: World, since_us: int = 0) -> Iterator[tuple[TimeUs, BlockRecord]]:
     """Yield the moments at which a block may have become final for the first node, each with that block, in order."""
-    joined = sorted((timed for timed in Joining(world).list_joined() if timed[1] >= since_us), key=itemgetter(1))
+    joined = sorted((timed for timed in Joining(world).list_growth() if timed[1] >= since_us), key=itemgetter(1))
     if is_voted(world):
         yield from ((joined_us, record) for record, joined_us in joined)
     elif has_fixed_depth(world):  # asking the fork choice would take long
@@ -179,7 +179,7 @@ def _iter_finals(world: World, since_us: int = 0) -> Iterator[tuple[TimeUs, Bloc
 
 def _iter_finals_of_chain(world: World, since_us: int = 0) -> Iterator[tuple[TimeUs, BlockRecord]]:
     """Yield the same for an observer without network delay, who follows the best chain."""
-    joined = Joining(world).list_joined()
+    joined = Joining(world).list_growth()
     declared_us = {int(record.final_us.min()) for record, _ in joined if record.final_us is not None}
     moments_us = declared_us | {joined_us for _, joined_us in joined} | {world.now_us}
     yield from ((at_us, world.get_finalized(at_us)) for at_us in map(TimeUs, sorted(moments_us)) if at_us >= since_us)

@@ -139,6 +139,10 @@ class WorldBase(ABC):
         """Return the highest final block for an observer without network delay."""
         return self.consensus.rules.finalized(ObserverView(self.tables, self.now_us if at_us is None else at_us))
 
+    def get_observed_us(self, record: BlockRecord) -> int:
+        """Return when a block counts for that observer: as it is published, unless it has to wait for the clocks."""
+        return ObserverView(self.tables, self.now_us).get_known_us(record)
+
     def recall(self, at_us: TimeUs) -> Self:
         """Return the run for asking about heads at a past time, with the votes that nodes have forgotten since."""
         messages = self.tables.messages

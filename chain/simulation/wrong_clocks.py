@@ -4,6 +4,7 @@ import numpy as np
 
 from chain.consensus.block_tree import BlockRecord, Times
 from chain.simulation.commands import ClockSkew
+from chain.simulation.facts import is_ancestor
 from chain.simulation.fault_base import find_faults, read_span
 from chain.simulation.world import World
 from chain.units import TimeUs
@@ -40,3 +41,13 @@ def list_waiting_blocks(world: World, node: int, at_us: TimeUs) -> list[BlockRec
         return []
     published = world.tree.records[: world.tree.count_published(at_us)]
     return [record for record in published if is_waiting(record, node, at_us)]
+
+
+def is_held_up(world: World, record: BlockRecord, node: int, at_us: TimeUs) -> bool:
+    """Return whether a node lacks a block because it, or an ancestor, waits for the node's clock."""
+    return any(is_ancestor(world, waiting, record) for waiting in list_waiting_blocks(world, node, at_us))
+
+
+def is_from_future(world: World, record: BlockRecord, at_us: TimeUs) -> bool:
+    """Return whether a published block is dated so far ahead that only its maker has taken it up."""
+    return world.get_observed_us(record) > at_us

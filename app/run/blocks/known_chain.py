@@ -29,7 +29,6 @@ from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.node.view import ObserverView
 from chain.simulation.facts import is_ancestor, list_competing_tips
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
@@ -256,9 +255,7 @@ class KnownChain:
 
     def get_known_us(self, record: BlockRecord) -> int:
         """Return when a block reaches the observer, and may get onto its chain."""
-        if self.node is None:
-            return ObserverView(self.world.tables, self.at_us).get_known_us(record)
-        return record.get_known_us(NodeId(self.node))
+        return self.world.get_observed_us(record) if self.node is None else record.get_known_us(NodeId(self.node))
 
     def _find_head(self, time_us: TimeUs) -> BlockRecord:
         world = self.world.recall(time_us)

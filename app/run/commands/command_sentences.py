@@ -234,9 +234,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "Make {where} lose {percent} % of messages",
     ),
     c.ClockSkew: Sentences(
-        "{who} shifted the clocks of {where} by {span}",
-        "The clocks of {where} are now off by {span}",
-        "Shift the clocks of {where} by {span}",
+        "{who} shifted the clocks of {where} {way} by {span}",
+        "The clocks of {where} were shifted {way} by {span}",
+        "Shift the clocks of {where} {way} by {span}",
     ),
     c.Eclipse: Sentences(
         "{who} had attackers surround {where}",

@@ -258,8 +258,10 @@ def _format_quantity(world: World, command: c.Command) -> dict[str, object]:
         case c.HoldMessages(span_us=span_us, release_us=release_us):
             limit = "" if span_us == release_us else f", but only those sent in the first {format_span(span_us)}"
             return {"period": f"for {format_span(release_us)}{limit}"}
-        case c.Lag(by=span) | c.ClockSkew(by=span):
-            return {"span": format_span(abs(read_span(span)))}
+        case c.Lag(by=span):
+            return {"span": format_span(read_span(span))}
+        case c.ClockSkew(by=span):
+            return {"span": format_span(abs(read_span(span))), "way": "back" if read_span(span) < 0 else "forward"}
         case c.SetHashRate(hash_rate_per_s=rate):
             return {"hashes": format_hashes(rate)}
         case c.SetTraffic(per_1000_s):

@@ -1,6 +1,6 @@
 """The nodes that break the protocol."""
 
-from chain.adversary.byzantine import Byzantine
+from chain.adversary.byzantine import is_dishonest
 from chain.simulation.commands import Collude, DoubleSpend, Heal, StartTwin, TurnByzantine
 from chain.simulation.fault_base import find_faults
 from chain.simulation.world import World
@@ -9,7 +9,7 @@ from chain.units import NodeId, TimeUs
 
 def list_dishonest(world: World, at_us: TimeUs) -> list[NodeId]:
     """Return the nodes that break the protocol at a time, also those whose key a twin uses."""
-    bad = {node for node, agent in world.consensus.agents.items() if isinstance(agent, Byzantine)}
+    bad = {node for node, agent in world.consensus.agents.items() if is_dishonest(agent)}
     if at_us < world.now_us:
         earlier: dict[NodeId, bool] = {}
         later: dict[NodeId, bool] = {}

@@ -27,6 +27,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.ledger.actions import Batch, Call, Create, Deposit, Exit, Transfer, Vote
 from chain.simulation.world import World
+from chain.simulation.wrong_clocks import is_held_up
 from chain.units import SECOND, Hash
 
 YOU: Final = "You"
@@ -221,6 +222,15 @@ def name_difference(view: TransactionView, *, is_brief: bool = False) -> str:
     return f"block {name_inclusion(view, is_yours=True)}"
 
 
+def waits_for_clock(view: TransactionView) -> bool:
+    """Return whether the main chain has a transaction, and only its node's clock keeps that node from seeing so."""
+    observer = view.observer
+    block = view.in_network.block
+    if block is None or view.at_node.block is not None:
+        return False
+    return is_held_up(observer.world, block, view.node, observer.at_us)
+
+
 def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str:
     """Return what the rest of the network makes of a transaction, if that differs from its node's view."""
     own = view.at_node
@@ -233,6 +243,8 @@ def describe_difference(view: TransactionView, *, is_yours: bool = False) -> str
         if own.side is not None:
             return "Nodes on the other side don't have this block."
         return "Other nodes already consider it final." if network.standing == "final" != own.standing else ""
+    if waits_for_clock(view):
+        return f"The main chain has it in block {network.height}, which is dated too far ahead of {node}'s clock."
     if own.block is None:
         return f"The main chain has it in block {network.height}, but {node}'s chain doesn't."
     if network.block is not None:

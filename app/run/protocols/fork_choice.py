@@ -13,11 +13,11 @@ from app.run.faults.byzantine import list_dishonest
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
 from chain.adversary.byzantine import Byzantine
-from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
-from chain.simulation.wrong_clocks import list_waiting_blocks
+from chain.simulation.wrong_clocks import is_from_future, is_held_up
 from chain.units import NodeId, TimeUs
 
+FROM_FUTURE: Final = "Its branch is dated in the future, so the other nodes let it wait, however heavy it is."
 _ON_ITS_WAY: Final = "This node is still waiting for the block that others follow, or for that block's votes."
 _TOO_EARLY: Final = "A block that others follow has arrived, but waits: it is dated too far ahead of this clock."
 
@@ -48,8 +48,11 @@ def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
         numbers += (
             ("canonical head", f"#{best.height} {shorten_hash(best.hash)}, {presentation.describe_weight(best)[1]}"),
         )
-        waits_for_clock = any(is_ancestor(world, block, best) for block in list_waiting_blocks(world, node, at_us))
+        waits_for_clock = is_held_up(world, best, node, at_us)
         if at_us < known_us and not waits_for_clock:
             numbers += (("reaches this node in", format_span(known_us - at_us)),)
-        text += f" {_TOO_EARLY if waits_for_clock else _ON_ITS_WAY}"
+        if is_from_future(world, head, at_us):
+            text += f" {FROM_FUTURE}"
+        else:
+            text += f" {_TOO_EARLY if waits_for_clock else _ON_ITS_WAY}"
     return Explanation(f"{name} follows {name_block(world, head, at_us)}", "consensus/fork-choice", numbers, text)

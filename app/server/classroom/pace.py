@@ -5,7 +5,7 @@ from typing import Final
 from app.base.formatting import format_span, plural
 from app.run.blocks.heads import get_canonical
 from app.run.commands.given_commands import iter_commands
-from chain.adversary.byzantine import Byzantine
+from chain.adversary.byzantine import Byzantine, is_dishonest
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.mining import HashingAgent, HashingRules
 from chain.errors import CommandRefused
@@ -79,7 +79,7 @@ def describe_stall(world: World, now_us: TimeUs) -> str:
         return ""
     agents = world.consensus.agents
     online = [node for node in agents if world.network.links.is_online(node, now_us)]
-    deviating = [node for node in online if isinstance(agents[node], Byzantine)]
+    deviating = [node for node in online if is_dishonest(agents[node])]
     total = plural(len(agents), "node")
     reasons = []
     if len(online) < len(agents):

@@ -10,7 +10,7 @@ from chain.analytics.diagnosis import Diagnosis
 from chain.analytics.diagnosis.model import HEALTHY
 from chain.analytics.grades import Grade, read_weights
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.protocol_file import find_file_name
+from chain.consensus.traits import Production
 from chain.units import Hash
 
 TONES: Final[dict[str, Tone]] = {"A": "good", "B": "good", "C": "warning", "D": "bad", "F": "bad"}
@@ -86,8 +86,8 @@ def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict
     ]
     is_answered = diagnosis.probability is not None or bool(diagnosis.reasons)
     diagnosed = _list_diagnosed(readings, diagnosis) if is_answered else []
-    is_file = find_file_name(readings.analysis.simulation.world.consensus.name) is not None
-    unanswered = [] if is_answered or is_file else [Finding(diagnosis.sentence)]
+    is_unknown = readings.analysis.simulation.world.consensus.traits.production is Production.UNKNOWN
+    unanswered = [] if is_answered or is_unknown else [Finding(diagnosis.sentence)]
     warnings = _list_warnings(readings)
     is_healthy = diagnosis.cause == HEALTHY
     tone: Tone = "bad" if any(TONES[grade.letter] == "bad" for grade in troubles) else "warning"

@@ -28,10 +28,12 @@ from app.run.payments.transaction_words import (
     number_block,
 )
 from app.run.protocols.finality import get_promise
+from app.run.protocols.fork_choice import FROM_FUTURE
 from app.run.protocols.presentation import get_presentation
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World
+from chain.simulation.wrong_clocks import is_from_future
 from chain.units import TimeUs
 
 # Blocks ----------------------------------------------------------------------------------------------------------
@@ -107,6 +109,8 @@ def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
         return BlockStatus("pending", 0, "conflict: final for some nodes", meaning, is_conflicting=True)
     if known.get_status(record) == "proposed":
         return BlockStatus("pending", 0, "proposed", get_promise(world).waits)
+    if known.get_status(record) == "undecided" and is_from_future(world, record, known.at_us):
+        return BlockStatus("pending", 0, "waits for the clocks", FROM_FUTURE)
     if known.get_status(record) == "undecided":
         meaning = (
             f"It is competing with the chain ending in #{head.height} {shorten_hash(head.hash)}. "

@@ -10,7 +10,7 @@ from app.run.protocols.board import Board, describe_block
 from app.run.protocols.finality import describe_undone, get_promise
 from app.run.protocols.presentation import NodeChange, get_presentation
 from chain.adversary.behaviours import BEHAVIOURS, get_refusal
-from chain.adversary.byzantine import Byzantine
+from chain.adversary.byzantine import is_dishonest
 from chain.consensus.mining import HashingAgent
 from chain.errors import InvalidInput
 from chain.simulation import commands as c
@@ -86,7 +86,7 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
             value="32",
         )
         yield NodeChange("Leave", presentation.leaving.format(name=name), [c.ExitValidator(node)])
-    if isinstance(agent, Byzantine):
+    if is_dishonest(agent):
         yield NodeChange("Turn honest", f"{name} is following the protocol again.", [c.TurnByzantine(node, "honest")])
     elif agent is not None:
         yield NodeChange(

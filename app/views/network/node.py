@@ -93,7 +93,7 @@ def build_fields(
     return (
         _build_state(world, node, at_us),
         NamedValue("head", "head", f"{name_block(world, head, at_us)} {shorten_hash(head.hash)}", "strong", note=age),
-        *_iter_waiting(world, node, at_us),
+        *_iter_clock(world, node, at_us),
         _build_final(world, node, at_us) if has_final_line else _build_hash_rate(world, node, at_us),
         *_iter_twins(world, node, at_us),
         _build_mempool(world, node, at_us, tip),
@@ -123,14 +123,18 @@ def _build_state(world: World, node: int, at_us: TimeUs) -> NamedValue:
     return NamedValue("state", "state", "● up to date", "good", has_why=True)
 
 
-def _iter_waiting(world: World, node: int, at_us: TimeUs) -> Iterator[NamedValue]:
+def _iter_clock(world: World, node: int, at_us: TimeUs) -> Iterator[NamedValue]:
+    """Yield how wrong a node's clock is, and which blocks wait for it."""
+    skew_us = int(compute_skews_us(world, at_us)[node]) if world.skews_us else 0
+    if skew_us:
+        direction = "fast" if skew_us > 0 else "slow"
+        yield NamedValue("clock", "clock", f"{format_span(abs(skew_us))} {direction}", "warning")
     waiting = list_waiting_blocks(world, node, at_us)
     if not waiting:
         return
     first = min(waiting, key=lambda record: record.block.header.time_us)
-    clock_us = at_us + int(compute_skews_us(world, at_us)[node])
     blocks = plural(len(waiting), "block") if len(waiting) > 1 else name_block(world, first, at_us)
-    ahead = f"dated {format_span(first.block.header.time_us - clock_us)} ahead"
+    ahead = f"dated {format_span(first.block.header.time_us - at_us - skew_us)} ahead"
     yield NamedValue(
         "waiting", "waiting", f"for its clock: {blocks}", "warning", note=ahead, entity=Entity("block", first.hash)
     )

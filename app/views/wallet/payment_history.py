@@ -38,6 +38,7 @@ from app.run.payments.transaction_words import (
     name_difference,
     name_reason,
     name_state,
+    waits_for_clock,
 )
 from app.run.protocols.finality import Promise
 from app.views.wallet.balances import AccountView, sort_history
@@ -299,7 +300,7 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
         "why": describe_why(view),
         "outlook": promise.waits if view.obstacle is None else describe_reason(view.obstacle, world),
     }
-    to_others = {} if view.obstacle else _TO_OTHERS
+    to_others = {} if view.obstacle or waits_for_clock(view) else _TO_OTHERS
     before, after = (_TO_SELLERS, {}) if is_sale else ({}, to_others)
     text = f"{before.get(payment.state, '')} {_EXPLAIN[payment.state]} {after.get(payment.state, '')}"
     if payment.is_at_risk:

@@ -8,6 +8,7 @@ import pytest
 from app.cli.idle_keys import find_idle_keys
 from app.cli.sources import read_scenario
 from chain.consensus.registry import PROTOCOLS
+from chain.consensus.traits import Production
 from chain.lab.compare import compute_score
 from chain.scenario import apply_settings, build
 from chain.units import SECOND
@@ -77,6 +78,9 @@ def test_a_key_is_called_idle_only_if_the_run_stays_the_same(setting, idle, acti
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_each_protocol_reads_either_hash_rates_or_stakes(protocol):
     before = apply_settings(read_scenario("classroom"), [*SMALL, f"consensus.protocol={protocol}"])
+    if build(before).world.consensus.traits.production is Production.UNKNOWN:
+        assert not {"nodes.hash_rates_per_s", "nodes.stakes_coins"} & find_idle_keys(before).keys()
+        return
     usual = observe(before)
     for key in ("nodes.hash_rates_per_s", "nodes.stakes_coins"):
         after = apply_settings(before, [f"{key}=[40,50,60]"])

@@ -7,6 +7,7 @@ from chain.consensus.file_loading import register
 from chain.consensus.gasper import KEPT_EPOCHS, get_vote_topic
 from chain.consensus.protocol_file import ProtocolFile
 from chain.simulation import commands as c
+from chain.simulation.report import compute_report
 from chain.simulation.wrong_clocks import list_waiting_blocks
 from chain.units import HOUR, SECOND
 from tests.protocol_files import VOTING
@@ -96,6 +97,13 @@ def test_clocks_that_are_all_wrong_alike_keep_the_chain_going(name):
     head = run.world.get_canonical()
     assert head.height >= 10
     assert head.block.header.time_us == head.published_us + HOUR
+
+
+def test_miners_that_let_each_others_blocks_wait_are_reported_as_halted():
+    run = play("work", skew("all", "1h", duration="1m"), until="8m")
+    assert run.world.tree.records[-1].published_us > 7 * 60 * SECOND
+    [halt] = compute_report(run)["verdict"]["halts"]
+    assert halt["is_ongoing"]
 
 
 def test_tendermint_takes_no_notice_of_a_minority():

@@ -13,6 +13,7 @@ import pytest
 import chainroom
 from app.run.faults.verdict_words import describe_failures, describe_notes
 from chain.consensus.registry import PROTOCOLS
+from chain.simulation.facts import is_never_final
 from chain.units import SECOND
 
 pytestmark = pytest.mark.slow
@@ -123,7 +124,8 @@ def test_every_long_pause_is_mentioned_and_every_finished_stall_is_one(protocol,
         for end_s in (since_s + length_s - 1, since_s + length_s + RECOVERY_S):
             pauses = observer.watch_until(end_s)
             verdict = chainroom.compute_report(observer.run)["verdict"]
-            check_verdict(verdict, pauses, protocol, get_limits(protocol, nodes))
+            due = [] if is_never_final(observer.run.world) else pauses
+            check_verdict(verdict, due, protocol, get_limits(protocol, nodes))
 
 
 @pytest.mark.parametrize("seed", range(20) if IS_FULL else range(4))

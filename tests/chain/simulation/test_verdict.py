@@ -14,6 +14,7 @@ from chain.consensus.registry import PROTOCOLS
 from chain.ledger.actions import Transfer
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation.double_spend_attack import get_people
+from chain.simulation.facts import is_never_final
 from chain.simulation.joining import is_voted
 from chain.simulation.report import compute_final_times, compute_verdict
 from chain.simulation.simulation import Simulation
@@ -91,7 +92,7 @@ def test_conflicts_and_halts_are_those_in_the_chains_of_the_nodes(variant: str, 
     assert halt_s <= measure_longest([second for second, head in grown_s if head in chain]) + 1
     if silence_s > (101 if is_mined else 31):
         assert halt_s >= silence_s - 1
-    if not is_mined and measure_longest(finalised_s) > 120:
+    if not (is_mined or is_never_final(world)) and measure_longest(finalised_s) > 120:
         assert verdict["halts"]
     if verdict["finality_stuck_seconds"]:
         assert measure_longest(finalised_s) >= 30

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from app.run.blocks.heads import get_node_head
-from app.run.protocols.presentation import rank_protocols
+from app.run.protocols.presentation import get_presentation, rank_protocols
 from app.terminal.views.explorer.mining import MiningPage
 from app.views.explorer import mining
 from app.views.explorer.mining import Race, describe_turn, explain_row, has_race
@@ -100,7 +100,8 @@ def test_says_whose_turn_it_is_without_mining(protocol: str) -> None:
     sentence, fields = describe_turn(simulation.world, simulation.now_us)
     assert not has_race(simulation.world)
     assert "Consensus" in sentence
-    assert any(re.search(r"n\d\d", field.value) for field in fields[:-1]), fields
+    names_turn = bool(get_presentation(simulation.world).wording.turn)
+    assert any(re.search(r"n\d\d", field.value) for field in fields[:-1]) == names_turn, fields
 
 
 async def test_hashes_only_the_visible_rows(start_still: Any, monkeypatch: pytest.MonkeyPatch) -> None:
