@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.run.futures.payment_comparison import compare_runs
-from app.run.futures.switching import ProtocolSwitch
+from app.run.futures.switching import ScenarioSwitch
 from app.run.new_run import set_protocol
 from app.run.payments.signing import sign, sign_action
 from app.run.protocols.finality import is_never_final
@@ -68,8 +68,8 @@ def pay(protocol: str, wait_s: int = 0, traffic: str = "0.1") -> Simulation:
     return run
 
 
-def switch(run: Simulation, protocol: str, *, has_key: bool = True) -> ProtocolSwitch:
-    replay = ProtocolSwitch(run, protocol, [USER.address], sign_again if has_key else None)
+def switch(run: Simulation, protocol: str, *, has_key: bool = True) -> ScenarioSwitch:
+    replay = ScenarioSwitch(run, set_protocol(run.scenario, protocol), [USER.address], sign_again if has_key else None)
     list(replay.iter_steps())
     return replay
 

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from rich.style import Style
 from textual import events
+from textual.geometry import Size
 from textual.widget import Widget
 from textual.widgets import Button, Input, OptionList, Select, TextArea
 
@@ -83,7 +84,7 @@ class World:
     def race(self) -> RaceDialog:
         run = self.program.session.simulation
         race = Race([RunCourse(run.now_us, run, {})] * 2, Holders(run.world), may_pair=False)
-        return RaceDialog(RaceForm(race, ["A note."], "M", 80, is_tour=False))
+        return RaceDialog(RaceForm(race, ["A note."], "M", Size(80, 24), is_tour=False))
 
     def propose(self) -> ProposalDialog:
         assert self.account.public_key is not None
