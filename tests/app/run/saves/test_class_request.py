@@ -10,7 +10,7 @@ from chain.scenario import apply_settings, build
 
 
 @pytest.mark.parametrize("version", [8, RULES_VERSION])
-def test_an_edited_scenario_is_told_from_that_of_the_class_also_after_an_upgrade(version):
+def test_an_edited_scenario_is_another_class_also_after_an_upgrade(version):
     scenario = read_shipped_scenario("classroom")
     document = record(build(scenario, 1, rules_version=version))
     assert ClassRequest(apply_settings(scenario, ["network.nodes=60"])).count_nodes(document) == 60
