@@ -70,7 +70,8 @@ def _read_parameters(scenario: Scenario, rules_version: int = RULES_VERSION) -> 
 
 def list_differences(one: Scenario, other: Scenario) -> list[Difference]:
     """Return what differs. Another protocol comes first, and stands for all that has to change with it."""
-    ours, theirs = _read_values(one), _read_values(other)
+    ours = _read_values(one)
+    theirs = _read_values(other)
     usual = ours
     with suppress(InvalidScenario):
         usual = _read_values(set_protocol(one, theirs[PROTOCOL]))

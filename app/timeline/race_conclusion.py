@@ -129,16 +129,8 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     last = course.turns[-1]
     included = next((turn for turn in course.turns if turn.stage in ("in a block", "final")), None)
     is_canonical = course.state in _ON_CHAIN
-    if included is None and is_canonical:
-        return f"puts {what} in a block, but not in the sending node's chain"
-    if course.lacks_coins:
-        return f"refuses {what} for insufficient funds"
-    if included is None and course.state == "replaced":
-        return f"replaces {what} with one that has the same nonce"
-    if included is None and last.stage == "dropped":
-        return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block includes it"
     if included is None:
-        return f"leaves {what} waiting"
+        return _describe_exclusion(course, what)
     wait = format_span(included.at_us - course.sent_us)
     paid = f"puts {what} in a block after {wait}"
     if course.state == "failed" and not course.is_undone:
@@ -158,6 +150,19 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     if course.state == "final":
         return f"{paid} but makes it final only for other nodes"
     return f"{paid} but doesn't make it final"
+
+
+def _describe_exclusion(course: PaymentCourse, what: str) -> str:
+    """Return what becomes of a payment that its node never sees in a block."""
+    if course.state in _ON_CHAIN:
+        return f"puts {what} in a block, but not in the sending node's chain"
+    if course.lacks_coins:
+        return f"refuses {what} for insufficient funds"
+    if course.state == "replaced":
+        return f"replaces {what} with one that has the same nonce"
+    if course.turns[-1].stage == "dropped":
+        return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block includes it"
+    return f"leaves {what} waiting"
 
 
 def _describe_return(course: PaymentCourse) -> str:

@@ -99,6 +99,8 @@ class ScenarioSwitch:
         self.original = original
         self.simulation = build(described, original.seed, rules_version=original.rules_version)
         self._notes = Counter(describe_adaptation(before, scenario))
+        self._losses = Counter[str]()
+        """The notes on what was skipped or refused, which matter most."""
         self._accounts = accounts
         self._sign_again = sign_again
         self._holders = holders or Holders(original.world)
@@ -116,7 +118,8 @@ class ScenarioSwitch:
     @property
     def notes(self) -> list[str]:
         """What could not be carried over as it was, as sentences."""
-        return [note if count == 1 else f"{note[:-1]} ({count} times)." for note, count in self._notes.items()]
+        notes = self._losses + self._notes
+        return [note if count == 1 else f"{note[:-1]} ({count} times)." for note, count in notes.items()]
 
     def iter_steps(self) -> Iterator[None]:
         """Do all the work, in steps of a few milliseconds."""
@@ -147,16 +150,14 @@ class ScenarioSwitch:
 
     # Commands ---------------------------------------------------------------------------------------------------------
 
-    def _note(self, command: c.Command, fate: str) -> None:
-        """Note what has happened to a command of the original. ``fate`` has ``{}`` in place of its name."""
-        name = name_command(self.original.world, command, holders=self._holders)
-        self._notes[fate.replace("{}", f"“{name}”", 1)] += 1
+    def _name(self, command: c.Command) -> str:
+        return f"“{name_command(self.original.world, command, holders=self._holders)}”"
 
     def _apply(self, command: c.Command) -> None:
         world = self.simulation.world
         if isinstance(command, c.SubmitTransaction | c.RequestCoins) and command.node >= world.node_count:
             node = _find_online(world)
-            self._note(command, f"{{}} went through n{node:02d}, since n{command.node:02d} is gone.")
+            self._notes[f"{self._name(command)} went through n{node:02d}, since n{command.node:02d} is gone."] += 1
             command = replace(command, node=node)
         if isinstance(command, c.SubmitTransaction):
             self._send(command)
@@ -176,7 +177,7 @@ class ScenarioSwitch:
             record = self.simulation.submit(command)
         except CommandRefused as error:
             reason = "it names a node that is gone" if self._names_gone_node(command) else error.message
-            self._note(command, f"Skipped {{}} ({reason}).")
+            self._losses[f"Skipped {self._name(command)} ({reason})."] += 1
             return None
         if simplification := describe_simplification(command, world):
             self._notes[simplification] = 1
@@ -199,7 +200,7 @@ class ScenarioSwitch:
         known = set(_list_refusals(self.original.world))
         for reason in _list_refusals(self.simulation.world):
             if reason not in known:
-                self._notes[f"Skipped a scenario event ({reason})."] += 1
+                self._losses[f"Skipped a scenario event ({reason})."] += 1
 
     # Transactions -----------------------------------------------------------------------------------------------------
 
@@ -214,15 +215,16 @@ class ScenarioSwitch:
             self._deliver(command)
             return
         self._held.append(_Held(command, self.simulation.now_us, rule))
-        if rule == BALANCE and record.signed.sender in self._payees:
-            if coins := self._fund(record.signed.sender, record.signed.transaction.compute_max_cost()):
-                self._note(command, f"The faucet sent {coins} for {{}}, since you had mined less here.")
+        signed = record.signed
+        lacks_rewards = rule == BALANCE and signed.sender in self._payees
+        if lacks_rewards and (coins := self._fund(signed.sender, signed.transaction.compute_max_cost())):
+            self._notes[f"The faucet sent {coins} for {self._name(command)}, since you had mined less here."] += 1
 
     def _deliver(self, command: c.SubmitTransaction) -> bool:
         """Submit a transaction that the original has accepted, and return whether this run does too."""
         record = self._submit(command)
         if record is not None and record.kind == "refused-transaction":
-            self._note(command, f"{{}} was refused here: {record.reason.removesuffix('.')}.")
+            self._losses[f"{self._name(command)} was refused here: {record.reason.removesuffix('.')}."] += 1
         return record is not None and record.kind != "refused-transaction"
 
     def _raise_fee_cap(self, command: c.SubmitTransaction, origin: NodeId) -> c.SubmitTransaction:
@@ -239,7 +241,7 @@ class ScenarioSwitch:
         if again is None:
             return command
         self._cap_factors[key] = factor
-        self._note(command, "{} was signed again with a higher fee cap, since the base fee is higher here.")
+        self._notes[f"{self._name(command)} was signed again, since the base fee is higher here."] += 1
         return c.SubmitTransaction(command.node, encode_transaction(again))
 
     def _find_awaited(self, command: c.SubmitTransaction) -> str:
@@ -260,13 +262,13 @@ class ScenarioSwitch:
                 self._held.remove(held)
                 if self._deliver(held.command):
                     wait = f"{format_span(waited_us)} later, since it had to wait for {AWAITED[held.rule]}"
-                    self._note(held.command, f"{{}} was sent {wait}.")
+                    self._notes[f"{self._name(held.command)} was sent {wait}."] += 1
 
     # Mining into the wallet -------------------------------------------------------------------------------------------
 
     def _set_payee(self, command: c.SetPayee) -> None:
         """Let a miner pay the user. Where none can, the faucet sends in advance what the original has paid."""
-        address = command.address and Address(command.address)
+        address = Address(command.address) if command.address else None
         is_new = bool(address) and address not in self._payees
         self._payees.update(filter(None, [address]))
         try:
@@ -275,7 +277,7 @@ class ScenarioSwitch:
             if not (address and is_new):
                 return
             reason = "Its miner is gone." if self._names_gone_node(command) else to_sentence(error.message)
-            self._notes[f"Mining rewards no longer go to your wallet in this run. {reason}"] = 1
+            self._losses[f"Mining rewards no longer go to your wallet in this run. {reason}"] = 1
             if coins := self._fund(address, _sum_rewards(self.original.world, address)):
                 self._notes[f"The faucet sent you {coins} to replace the coins that you had mined."] += 1
 

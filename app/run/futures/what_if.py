@@ -45,8 +45,8 @@ def describe_replay(run: Simulation, scenario: Scenario) -> str:
         "fault": sum(isinstance(command, c.Fault) for command in commands),
     }
     carried = [plural(count, noun) for noun, count in counts.items() if count]
-    replay = f"this run with your {join_names(carried)}" if carried else "this run"
+    replay = f"this run, with its {join_names(carried)}" if carried else "this run"
     differences = list_differences(read_setup(run), scenario)
     if not differences:
-        return f"Change any value. “What if” then replays {replay}, and shows both runs."
+        return f"Change any value. “What if” then replays {replay}."
     return f"Changed: {', '.join(map(str, differences))}. “What if” replays {replay}."

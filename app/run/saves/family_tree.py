@@ -39,7 +39,7 @@ class Future:
     @cached_property
     def setup(self) -> dict[tuple[str, str], bytes]:
         """The values of its scenario by table and key. The protocol's count as one, since it has only those set."""
-        values = {}
+        values: dict[tuple[str, str], bytes] = {}
         for name, table in self.document["scenario"].items():
             parts = table if isinstance(table, dict) and name not in ("consensus", "public") else {"": table}
             values |= {(name, key): encode(part, order="sorted") for key, part in parts.items()}

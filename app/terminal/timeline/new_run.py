@@ -75,10 +75,11 @@ class NewRunScreen(Dialog):
         session = self.app.run_shown
         self._is_what_if = is_what_if
         self._selected = find_selected_payment(self.app)
-        self._running = read_shipped_scenario(DEFAULT) if session.is_lesson else read_setup(session.simulation)
-        self._start = read_shipped_scenario(DEFAULT_SCENARIO) if protocol else self._running
+        self._present = read_shipped_scenario(DEFAULT) if session.is_lesson else read_setup(session.simulation)
+        self._base = read_shipped_scenario(DEFAULT_SCENARIO) if protocol else self._present
         """The scenario as it was chosen, with its own protocol."""
-        self._scenario = _replace_protocol(self._start, protocol) if protocol else self._start
+        self._scenario = _replace_protocol(self._base, protocol) if protocol else self._base
+        self._to_replay: Scenario | None = None
         self._entered: dict[str, str] = {}
         """What the user has typed or chosen for this scenario, by key. It outlasts a change of protocol."""
         super().__init__(self._build_form(str(session.simulation.seed)))
@@ -88,7 +89,7 @@ class NewRunScreen(Dialog):
         super()._begin(name or (INTERVAL_ID if self._is_what_if else ""))
 
     def _list_scenarios(self) -> list[tuple[str, str]]:
-        running = self._running
+        running = self._present
         own = [] if running.name in list_offered_scenarios() else [(clean(running.title or running.name), running.name)]
         return [*own, *list_scenario_titles()]
 
@@ -122,7 +123,7 @@ class NewRunScreen(Dialog):
         )
 
     def _describe(self, scenario: Scenario) -> str:
-        if self._is_what_if and self._start is self._running:
+        if self._is_what_if and self._base is self._present:
             return describe_replay(self.app.run_shown.simulation, scenario)
         return find_description(scenario) or scenario.title
 
@@ -133,12 +134,12 @@ class NewRunScreen(Dialog):
         common = list[str]()
         name = values["scenario"]
         protocol = values["protocol"]
-        if name != self._start.name:  # another protocol than the last scenario's was chosen by hand, and stays
+        if name != self._base.name:  # another protocol than the last scenario's was chosen by hand, and stays
             self._entered.clear()
-            is_usual = protocol == get_consensus_parameters(self._start).protocol
-            self._start = self._running if name == self._running.name else read_shipped_scenario(name)
+            is_usual = protocol == get_consensus_parameters(self._base).protocol
+            self._base = self._present if name == self._present.name else read_shipped_scenario(name)
             if is_usual:
-                protocol = get_consensus_parameters(self._start).protocol
+                protocol = get_consensus_parameters(self._base).protocol
         elif protocol == get_consensus_parameters(self._scenario).protocol:
             return
         else:
@@ -147,7 +148,7 @@ class NewRunScreen(Dialog):
                 for parameter in list_parameters(self._scenario)
                 if parameter.key.startswith(("access.", "network."))
             ]
-        self._scenario = _replace_protocol(self._start, protocol)
+        self._scenario = _replace_protocol(self._base, protocol)
         with suppress(ChainroomError):  # an invalid value is not kept
             self._scenario = build_scenario(self._scenario, {key: values[key] for key in common})
         await self.show(self._build_form(values["seed"]), instead=True, focus=str(event.select.id))
@@ -179,7 +180,7 @@ class NewRunScreen(Dialog):
             self.form.show_message(self._describe_idle(scenario, values) or warn_of_memory(scenario))
 
     def _describe_idle(self, scenario: Scenario, values: Values) -> str:
-        return describe_idle_value(self._start, scenario, map(get_key, list_other_settings(values[OTHER])))
+        return describe_idle_value(self._base, scenario, map(get_key, list_other_settings(values[OTHER])))
 
     def _read_scenario(self, values: Values) -> Scenario:
         typed = {
@@ -194,13 +195,18 @@ class NewRunScreen(Dialog):
 
     def _replay_run(self, values: Values) -> bool:
         scenario = self._read_scenario(values)
-        if self._start is not self._running:
+        if self._base is not self._present:
             raise Refused("Another scenario needs a new run. Choose Begin.", "scenario")
         obstacle = find_obstacle(self.app.run_shown.simulation, scenario, read_seed(values["seed"]))
         if problem := obstacle or self._describe_idle(scenario, values):
             raise Refused(problem, OTHER if values[OTHER] else "")
-        self.app.start(replay_with, self.app, scenario, self._selected)
+        self._to_replay = scenario
         return True
+
+    def on_unmount(self) -> None:
+        """Start a replay only now, since this dialog would take the replay's own with it as it closes."""
+        if self._to_replay is not None:
+            self.app.start(replay_with, self.app, self._to_replay, self._selected)
 
     def _list_orders(self, scenario: Scenario) -> tuple[RequestCoins, ...]:
         """Ask the new network's faucet for coins if the user has some here, so that they can go on paying."""

@@ -26,8 +26,8 @@ SETUP: Final = "The same payments and faults are played twice, under two sets of
 CHANGED_SETUP: Final = "The same payments and faults are played twice, under one protocol with different settings."
 LUCK: Final = "This is one run, in which luck plays a part."
 COST: Final = (
-    "The row below the lanes counts for the whole network, first for the upper lane. A stale block has lost a fork, and "
-    "a reorg is one node changing to another branch."
+    "The row below the lanes counts for the whole network, first for the upper lane. A stale block has lost a fork, "
+    "and a reorg is one node changing to another branch."
 )
 ROWS_PER_NOTE: Final = 12
 """A window shows one note for so many of its rows. The explanation has them all."""

@@ -63,6 +63,7 @@ ROUTES = {
 
 _UNDOING = Unplayed("In a lesson, it undoes a step by branching, as B does")
 _MENU = Unplayed("The menu offers other protocols, as run.switch does")
+_WHAT_IF = Unplayed("It replays the run as run.switch does")
 KEYS = {
     "key app.quit": "quit_window",
     "key run.bookmark": "write_caption",
@@ -73,6 +74,7 @@ KEYS = {
     "key run.save": "save",
     "key run.serve": "let_others_join",
     "key run.switch": "try_protocol",
+    "key run.what-if": _WHAT_IF,
     "key app.menu": _MENU,
     "key app.palette": _MENU,
     "key app.help": _UNDOING,

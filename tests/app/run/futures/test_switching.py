@@ -135,7 +135,7 @@ def test_signs_again_if_the_base_fee_is_higher() -> None:
     original = pay("proof-of-work", wait_s=90)
     assert any("signed again" in note for note in switch(original, "raft").notes)
     without_key = switch(original, "raft", has_key=False)
-    assert any("had to wait up to" in note for note in without_key.notes)
+    assert any("had to wait for a lower base fee" in note for note in without_key.notes)
 
 
 def test_the_faucet_replaces_coins_that_came_from_mining() -> None:
@@ -210,7 +210,7 @@ async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, 
         await app.wait_until(lambda: "Fees are higher" in app.get_text())
         await pilot.pause()
         await pilot.press(*PASSWORD, "enter")
-        await app.wait_until(lambda: "1 transaction had to be signed" in app.get_text())
+        await app.wait_until(lambda: "CR” was signed again" in app.get_text())
         await pilot.pause()
         await pilot.press("w")
         await app.wait_until(lambda: "Maya signed it" in app.get_text())
