@@ -24,9 +24,9 @@ class Setting(NamedTuple):
 
 def list_settings(world: World) -> list[Setting]:
     """Return how far each clock was ahead, from the start of a run on."""
-    faults = [fault for fault in world.faults if isinstance(fault.command, c.ClockSkew)]
-    ends = [(fault.until_us, fault.nodes, -read_span(fault.command.by)) for fault in faults if fault.until_us < NEVER]
-    beginnings = [(fault.since_us, fault.nodes, read_span(fault.command.by)) for fault in faults]
+    skews = [(fault, read_span(fault.command.by)) for fault in world.faults if isinstance(fault.command, c.ClockSkew)]
+    ends = [(fault.until_us, fault.nodes, -by_us) for fault, by_us in skews if fault.until_us < NEVER]
+    beginnings = [(fault.since_us, fault.nodes, by_us) for fault, by_us in skews]
     settings = []
     since_us = 0
     skews_us = np.zeros(world.node_count, dtype=np.int64)
