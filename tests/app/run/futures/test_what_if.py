@@ -179,7 +179,7 @@ def test_names_what_a_smaller_network_or_block_has_no_room_for():
     assert notes[0].endswith("(it names a node that is gone).")
     assert any(note.endswith("25 CR” went through n00, since n04 is gone.") for note in notes)
     assert any("drawn anew" in note for note in notes)
-    assert re.match(r"“Deploy .*” was refused here: .*gas", replay(run, "ledger.gas_limit=420000").notes[0])
+    assert re.match(r"“Create a contract” was refused here: .*gas", replay(run, "ledger.gas_limit=420000").notes[0])
 
 
 def test_the_same_fault_is_healed_although_an_earlier_one_was_skipped():
