@@ -12,6 +12,7 @@ from chain import units
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.ledger.parameters import LedgerParameters
+from chain.names import NAME_CELLS
 from chain.simulation.world import World
 from chain.units import (
     COIN_DECIMALS,
@@ -29,8 +30,6 @@ from chain.units import (
     parse_span,
 )
 
-NAME_CELLS: Final = 12
-"""Maximum width of a node's name in tables and on the map."""
 MAX_NAMES: Final = 4
 """Number of names in a list before the rest are counted."""
 FULL_CELLS: Final = 48

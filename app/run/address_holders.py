@@ -6,11 +6,9 @@ The engine doesn't use these names.
 """
 
 import re
-import unicodedata
 from collections.abc import Callable, Mapping
 from copy import copy
 from difflib import get_close_matches
-from functools import lru_cache
 from typing import Final, Literal, NamedTuple
 
 from app.base.formatting import FULL_CELLS, name_node
@@ -22,6 +20,7 @@ from chain.contracts.evm.host import ZERO_ADDRESS
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters
+from chain.names import fold_name
 from chain.simulation.world import World
 from chain.units import COIN_DECIMALS, Address, Hash
 from chain.wallet.address import encode_address, encode_ethereum_address, shorten_address
@@ -46,8 +45,6 @@ ZERO_NAME: Final = "zero address"
 _SIMULATED_NAME: Final = re.compile(rf"n\d\d+|faucet|{ZERO_NAME}", re.IGNORECASE)
 NO_KINDS: Final[Mapping[Address, HolderKind]] = {}
 MARK: Final = " (simulated)"
-PLAIN: Final = str.maketrans("łøđðı", "loddi")
-"""Letters with strokes, which NFKD doesn't separate."""
 
 
 class Holder(NamedTuple):
@@ -55,14 +52,6 @@ class Holder(NamedTuple):
 
     name: str
     kind: HolderKind
-
-
-@lru_cache(maxsize=4096)
-def fold_name(name: str, form: Literal["NFC", "NFKD"] = "NFKD") -> str:
-    """Normalize a name for comparison. NFKD ignores case and accents, NFC only case."""
-    letters = unicodedata.normalize(form, name.casefold().replace("’", "'"))  # phones type the curly one
-    letters = letters if form == "NFC" else letters.translate(PLAIN)
-    return " ".join("".join(letter for letter in letters if not unicodedata.combining(letter)).split())
 
 
 def has_ethereum_addresses(ledger: LedgerParameters) -> bool:
@@ -111,7 +100,9 @@ def _get_simulated(world: World) -> dict[Address, Holder]:
                 }
             else:
                 signers = enumerate(getattr(actor, "signers", ()))
-                holders |= {signer.address: Holder(get_person_name(rank), "person") for rank, signer in signers}
+                holders |= {
+                    signer.address: Holder(world.setup.person_names.get(rank), "person") for rank, signer in signers
+                }
         for node, residents in enumerate(world.access.residents):  # the last resident is the node itself
             holders[residents[-1]] = Holder(f"member {name_node(world, node)}", "member")
         holders[world.faucet.address] = Holder("faucet", "faucet")
@@ -318,20 +309,6 @@ class Holders:
             ):
                 found.append((not name.startswith(needle), len(name), len(found), address, holder))
         return [(address, holder) for *_, address, holder in sorted(found)[:limit]]
-
-
-FIRST_NAMES: Final = (
-    "Omar", "Ines", "Kenji", "Amara", "Lars", "Priya", "Mateo", "Yara", "Noah", "Zuri", "Elif", "Hugo",
-    "Mei", "Tariq", "Sofia", "Kofi", "Ana", "Ravi", "Freya", "Diego", "Aiko", "Malik", "Clara", "Tomas",
-    "Nadia", "Finn", "Leila", "Pavel", "Rosa", "Idris", "Greta", "Samir", "Luz", "Anton", "Hana", "Bruno",
-    "Asha", "Emil", "Farah", "Joao", "Kaya", "Otto", "Salma", "Viktor", "Wanda", "Yusuf", "Zoe", "Milan",
-)  # fmt: skip
-
-
-def get_person_name(rank: int) -> str:
-    """Return the name of a simulated person, by rank from 0. Names repeat with a number: ``Omar 2``."""
-    turn, index = divmod(rank, len(FIRST_NAMES))
-    return FIRST_NAMES[index] + (f" {turn + 1}" if turn else "")
 
 
 def find_people(world: World, text: str) -> str:

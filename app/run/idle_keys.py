@@ -87,7 +87,9 @@ def _iter_protocol_conditions(scenario: Scenario) -> Iterator[tuple[str, bool, s
     has_equal_votes = protocol in ONE_VOTE_EACH and scenario.nodes.stake_coins > 0
     yield "nodes.stake_coins", has_equal_votes, f"under {protocol}, where any stake above 0 gives one vote"
     yield _STAKES, protocol in _MINED, f"under {protocol}, which counts hash rates"
-    yield f"{_HASH_RATES} nodes.hash_rates_per_s node", protocol not in _MINED, f"under {protocol}, where nobody mines"
+    has_only_rates = all(entry.is_only_rate for entry in scenario.node)
+    rates = f"{_HASH_RATES} nodes.hash_rates_per_s{' node' if has_only_rates else ''}"
+    yield rates, protocol not in _MINED, f"under {protocol}, where nobody mines"
     if protocol == "proof-of-authority":
         yield _STAKES, parameters.signers > 0, "unless consensus.signers is 0"
         yield _CLIQUE, parameters.variant != "clique", "unless consensus.variant is clique"

@@ -35,6 +35,7 @@ from chain.network.placement import BRIDGE, HALVES
 from chain.simulation import commands as c
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.fault_base import read_span
+from chain.simulation.planned_payment import Pay, read_planned
 from chain.simulation.world import World
 from chain.units import Address, Hash, NodeId, TimeUs
 from chain.wallet.address import ADDRESS_BYTES
@@ -251,6 +252,14 @@ def _list_values(world: World, command: c.Command, name: NameNode) -> dict[str, 
 def _format_quantity(world: World, command: c.Command) -> dict[str, object]:
     """Return the placeholder that is particular to a kind of command, if it has one."""
     match command:
+        case Pay(payer=payer):
+            transfer = read_planned(world, command)
+            holders = Holders(world)
+            return {
+                "payer": holders.describe(get_people(world)[payer].address),
+                "account": holders.describe(transfer.recipient),
+                "coins": format_coins(transfer.amount, world.setup.ledger),
+            }
         case c.MineBlock(node):
             return {"mine": "mine" if world.consensus.find(HashingAgent, NodeId(node)) else "propose"}
         case c.SetLag(extra_us=span_us) | c.SetLinkLag(extra_us=span_us):

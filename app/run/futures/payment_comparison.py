@@ -25,6 +25,7 @@ from chain.simulation import commands as c
 from chain.simulation.facts import is_included, is_never_final
 from chain.simulation.fault_kinds import HEAD_START_US
 from chain.simulation.joining import Joining
+from chain.simulation.planned_payment import Pay, read_planned
 from chain.simulation.report import compute_reorgs, compute_transactions
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -211,6 +212,9 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
             signed = decode_transaction(command.transaction)
             action = signed.transaction.action
             name = signed.sender + encode(action), signed.transaction.nonce
+        elif isinstance(command, Pay):
+            action = read_planned(world, command)
+            name = encode(action), command.payer
         else:
             continue
         event = world.history.records[index + 1]
