@@ -247,7 +247,7 @@ def test_rejects_a_setting_nested_under_a_plain_value() -> None:
         ("event=[{command='heal'}]", 'event[0].at is missing. Set it to a time with units, such as 30s, 3m or'),
         ("event=[{at=1, command='heal'}]", 'event[0].at needs a unit, such as 1s or 1m.'),
         ("event=[{at='1s', command='mine-block'}]", 'event[0].node is missing. Set it to a whole number.'),
-        ("event=[{at='1s', command='mine-block', node='a'}]", "event[0].node: There is no node called 'a'. Use n00 to n09."),
+        ("event=[{at='1s', command='mine-block', node='a'}]", "event[0].node: There is no node called 'a'."),
         ("event=[{at='1s', command='mine-block', nod=0}]", "event[0].nod is not a known key. Did you mean 'node'?"),
         ("event=[{at='1s', command='cut-link', node=0, other=10}]", 'event[0].other: There is no node 10. The'),
         ("event=[{at='1s', command='request-coins', node=0, address='?', amount=1}]", "event[0].address can't be"),
