@@ -78,7 +78,8 @@ class Peer(NamedTuple):
 def describe_node(world: World, node: int) -> str:
     """Return a node's name, location and role: ``n07 · Frankfurt · miner``."""
     location = world.network.places[node]
-    return f"{name_node(world, node)} · {location.city} · {describe_role(world, node)}"
+    number = f" (n{node:02d})" if node in world.setup.node_names.names else ""  # refusals and files have it
+    return f"{name_node(world, node)}{number} · {location.city} · {describe_role(world, node)}"
 
 
 def build_fields(
