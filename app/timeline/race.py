@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from itertools import takewhile
 from typing import Final, NamedTuple
 
-from app.base.formatting import format_coins, format_span, name_node, plural, to_sentence
+from app.base.formatting import format_coins, format_span, insert_names, name_node, plural, to_sentence
 from app.base.models import BlockState, ChainBlock
 from app.base.text import clean
 from app.run.address_holders import Holders
@@ -185,7 +185,7 @@ class Race:
             brief=side.brief,
             chain=reader.list_chain(since_us),
             stale=reader.list_stale(start_us),
-            cuts=[Cut(_name_fault(fault), fault.since_us, fault.until_us) for fault in faults],
+            cuts=[Cut(_name_fault(world, fault), fault.since_us, fault.until_us) for fault in faults],
             payments=[(self._label(key), run.payments.get(key)) for key in keys],
             shortfalls={course.id: text for course in courses if (text := _find_shortfall(world, course))},
         )
@@ -235,10 +235,10 @@ def _find_shortfall(world: World, course: PaymentCourse) -> str:
     return next((name_present(side.turnout) for side in waiting), "")
 
 
-def _name_fault(fault: ActiveFault) -> str:
+def _name_fault(world: World, fault: ActiveFault) -> str:
     if isinstance(fault.command, Partition):
         return "The network is split"
-    return to_sentence(fault.command.describe()).removesuffix(".")
+    return to_sentence(insert_names(world, fault.command.describe())).removesuffix(".")
 
 
 class _BlockReader:

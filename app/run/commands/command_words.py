@@ -9,7 +9,15 @@ from typing import Final
 
 import msgspec
 
-from app.base.formatting import format_coins, format_hashes, format_span, join_names, plural, to_sentence
+from app.base.formatting import (
+    format_coins,
+    format_hashes,
+    format_span,
+    join_names,
+    name_simulated,
+    plural,
+    to_sentence,
+)
 from app.run.address_holders import Holders
 from app.run.blocks.movements import read_transfer
 from app.run.commands.caveats import describe_simplification
@@ -233,7 +241,7 @@ def _list_values(world: World, command: c.Command, name: NameNode) -> dict[str, 
     for key in fields.keys() & {"senders", "receivers"}:
         values[key] = "all nodes" if len(fields[key]) == world.node_count else join_names([*map(name, fields[key])])
     if "node" in fields:
-        values["number"] = f"n{fields['node']:02d}"
+        values["number"] = name_simulated(world, fields["node"])
     if "amount" in fields:
         values["coins"] = format_coins(fields["amount"], world.setup.ledger)
     address = fields.get("address", fields.get("account"))

@@ -12,6 +12,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec import inspect
 
+from app.run.typed_nodes import write_ids
 from chain.consensus.mining import HashingAgent
 from chain.errors import InvalidInput
 from chain.names import NodeNames
@@ -35,10 +36,9 @@ _HOW_TO_END: Final = "To end a fault, give it a duration, as in 'partition europ
 
 def parse_fault(text: str, names: NodeNames | None = None) -> c.AnyFault:
     """Parse a fault. Any ``names`` of nodes in it become IDs. Raises InvalidInput."""
-    head, _, duration = f" {text.lower()} ".partition(" for ")
+    resolved = text if names is None else write_ids(text, names)
+    head, _, duration = f" {resolved.lower()} ".partition(" for ")
     name, *words = head.split() or [""]
-    if names is not None:
-        words = names.write_ids(" ".join(words)).split()
     if name not in c.FAULTS:
         advice = _HOW_TO_END if name == "heal" else offer_choices(name, [*c.FAULTS])
         sentence = f"There is no fault called '{format_value(name)}'. {advice}"

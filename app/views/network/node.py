@@ -24,6 +24,7 @@ from app.base.formatting import (
     name_node,
     plural,
     shorten_hash,
+    widen_for_names,
 )
 from app.base.glyphs import get_sparkline
 from app.base.models import Cell, Column, Explanation, Milestone, NamedValue, Table, Tone
@@ -315,7 +316,7 @@ def build_peers_table(simulation: Simulation, node: int, at_us: TimeUs) -> Table
     peers = build_peers(simulation, node, at_us)
     return Table(
         title="Peers",
-        columns=_PEER_COLUMNS,
+        columns=widen_for_names(simulation.world, _PEER_COLUMNS, "peer"),
         items=peers,
         build_row=build_row,
         name_entity=lambda peer: Entity("node", peer.node),
