@@ -29,7 +29,7 @@ Event = dict[str, Any]
 
 def map_nodes(event: Event, change: Callable[[Any], Any], change_location: Callable[[str], str]) -> Event:
     """Return an event's table with every node changed: each single one, and the text of ``where``."""
-    changed = {key: map_values(event[key], change) for key in NODE_KEYS if key in event}
+    changed: Event = {key: map_values(event[key], change) for key in NODE_KEYS if key in event}
     if isinstance(event.get("where"), str):
         changed["where"] = change_location(event["where"])
     return event | changed
@@ -51,7 +51,7 @@ def read_words(reader: TomlReader, table: dict[str, Any], defaults: Mapping[str,
     people = PersonNames(_get_number(traffic, "people", defaults), given, nodes.names)
     changed: dict[str, Any] = {}
     if isinstance(edges := network.get("edges"), list | tuple):
-        find = partial(_look_up, reader, "network.edges", nodes.find)
+        find = partial(_resolve, reader, "network.edges", nodes.find)
         edges = map_values(edges, find)
         changed["network"] = network | {"edges": edges if reader.is_valid("network.edges") else []}
     if isinstance(events := table.get("event"), list | tuple):
@@ -81,7 +81,7 @@ def _collect_names(entries: Any) -> dict[int, str]:
     return names
 
 
-def _look_up(reader: TomlReader, key: str, find: Callable[[str], Any], value: Any) -> Any:
+def _resolve(reader: TomlReader, key: str, find: Callable[[str], Any], value: Any) -> Any:
     """Return what a word stands for. If it is unknown, note that, and return a stand-in."""
     if not isinstance(value, str) or _NUMBER.fullmatch(value):
         return value
@@ -114,22 +114,22 @@ class _EventWords:
         return outer | {"command": command}
 
     def _read_value(self, key: str, kind: str, name: str, value: Any) -> Any:
-        look_up = partial(_look_up, self._reader, key)
+        resolve = partial(_resolve, self._reader, key)
         if name in NODE_KEYS:
-            return map_values(value, partial(look_up, self._nodes.find))
+            return map_values(value, partial(resolve, self._nodes.find))
         if name == "where" and isinstance(value, str):
             return self._nodes.write_ids(value)
         if kind == "pay" and name in PERSON_KEYS[kind]:
-            return look_up(partial(find_party, self._people, may_be_address=name == "to"), value)
+            return resolve(partial(find_party, self._people, may_be_address=name == "to"), value)
         if name in PERSON_KEYS.get(kind, ()):
-            return look_up(self._people.find, value)
+            return resolve(self._people.find, value)
         if (kind, name) == ("pay", "coins"):
             with self._reader.at(key):
                 return read_coins(value, self._decimals)
             return "1"
         if name == "amount" and isinstance(value, str) and _IN_COINS.fullmatch(value.strip()):
             decimals = COIN_DECIMALS if kind == "deposit-stake" else self._decimals  # stake has its own unit
-            return look_up(lambda text: parse_amount(read_coins(text, decimals), decimals), value)
+            return resolve(lambda text: parse_amount(read_coins(text, decimals), decimals), value)
         return value
 
 

@@ -66,6 +66,14 @@ error if a key passed to `--set` or `--vary` has no effect or is overridden by t
 no effect under any protocol, or an event scheduled after the run ends. If `nodes.stakes_coins` lists more stakes than
 there are nodes, the extra entries are ignored.
 
+## In the program
+
+**Nodes and plan** is in the menu, and behind `f2` in New run. It lists up to 100 nodes, and the planned events. Edit a
+node's name, place, share, links, the time at which it joins, and its person. An event is one line, such as
+`30s Ana pays Café 12`, `1m partition Mallory for 2m` or `5m heal`; an unknown payer or payee becomes a new person. Then
+**Begin** a new run, or replay the open one with [What if](saves.md#what-if). **Edit…** on a node's page does that too.
+Removing any but the last nodes needs a new run. [Save as scenario](saves.md#save-as-scenario) writes it all to a file.
+
 ## Names and coins
 
 - **A node** is given by its name, as `"n05"` or as `5`, in `network.edges` and in every event. Case and accents don't

@@ -189,6 +189,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("node.stop", "x", "Stop / start", "Take the node offline, or bring it back online.", "do('stop')", scope="node"),
     CommandSpec("node.cut", "C", "Cut / reconnect", "Isolate the node by cutting all its links, or reconnect it.", "do('cut')", scope="node"),
     CommandSpec("node.lag", "l", "Lag", "Delay this node's messages; press again to remove the delay.", "do('lag')", scope="node"),
+    CommandSpec("node.edit", "e", "Edit…", "Change this node's name, place, share or links, and replay the run with that.", "edit", scope="node"),
     CommandSpec("node.next", "right_square_bracket", "Next node", "Go to the next node's page.", "turn(1)", scope="node", back_key="left_square_bracket"),
 )
 # fmt: on

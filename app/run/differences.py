@@ -1,6 +1,6 @@
 """What differs between the setups of two runs, and the names that tell the runs apart by it."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Sized
 from contextlib import suppress
 from typing import Any, Final, NamedTuple
 
@@ -13,7 +13,7 @@ from app.run.new_run import LATENCY, describe_latency, name_key, set_protocol
 from app.run.protocols.presentation import find_presentation
 from chain.errors import InvalidScenario
 from chain.rules_version import RULES_VERSION
-from chain.scenario import Scenario, get_consensus_parameters, to_table
+from chain.scenario import Scenario, get_consensus_parameters, read_names, to_table
 from chain.simulation.simulation import Simulation
 
 PROTOCOL: Final = "consensus.protocol"
@@ -24,7 +24,15 @@ NOT_OF_SETUP: Final = (
 """The keys and tables of a scenario that don't change how a run with a given seed goes."""
 NAME_CELLS: Final = 18
 _VALUE_CELLS: Final = 12
-_LATENCY_KEYS: Final = ("network.delay_model", "network.delay_us")
+NAMES: Final = "names"
+_OWN_WORDS: Final = ("consensus", "node", "event", "traffic.names", "network.delay_model", "network.delay_us")
+"""The keys and tables that aren't compared as they are stored."""
+_DRAWING_KEYS: Final = tuple(
+    f"network.{key}" for key in ("edges", "topology", "regions", "shares", "degree", "degrees", "rewire_per_mille")
+)
+"""They change when links are written out."""
+_NODE_KEYS: Final = {"place": "drawn", "share": "usual", "joins": "0s", "hash_rate_per_s": "usual"}
+"""With what each is while it is unset."""
 
 
 class Difference(NamedTuple):
@@ -33,13 +41,20 @@ class Difference(NamedTuple):
     key: str
     values: tuple[str, str]
     """The first is empty if that setup's protocol has no such key."""
+    owner: str = ""
+    """The node whose key it is."""
+
+    @property
+    def label(self) -> str:
+        """What forms and comparisons call the key."""
+        return f"{self.owner} {name_key(self.key)}".lstrip()
 
     def describe(self, side: int) -> str:
         """Return it as one of the setups has it: ``interval 3s``."""
-        return f"{name_key(self.key)} {self.values[side]}" if self.values[side] else ""
+        return f"{self.label} {self.values[side]}" if self.values[side] else ""
 
     def __str__(self) -> str:
-        return f"{name_key(self.key)} {' → '.join(filter(None, self.values))}"
+        return f"{self.label} {' → '.join(filter(None, self.values))}"
 
 
 class Side(NamedTuple):
@@ -77,16 +92,52 @@ def list_differences(one: Scenario, other: Scenario) -> list[Difference]:
         usual = _read_values(set_protocol(one, theirs[PROTOCOL]))
     keys = [key for key in theirs | usual if theirs.get(key) not in (ours.get(key), usual.get(key))]
     found = [Difference(key, (_show(key, ours), _show(key, theirs))) for key in keys if key != PROTOCOL]
+    if other.network.topology == "explicit" and ours["network.edges"] != theirs["network.edges"]:
+        found = [change for change in found if change.key not in _DRAWING_KEYS]
+        found.append(Difference("links", _count_apart(one.network.edges, other.network.edges, "drawn")))
+    found += _iter_node_differences(one, other)
+    if one.event != other.event:
+        found.append(Difference("events", _count_apart(one.event, other.event, "0")))
+    if _list_names(one) != _list_names(other):
+        found.append(Difference(NAMES, ("old", "new")))
     if ours[PROTOCOL] == theirs[PROTOCOL]:
         return found
     return [Difference(PROTOCOL, (_name_protocol(ours[PROTOCOL]), _name_protocol(theirs[PROTOCOL]))), *found]
 
 
+def _count_apart(one: Sized, other: Sized, none: str) -> tuple[str, str]:
+    """Return words for two different lists: their lengths, if those differ too."""
+    return ("old", "new") if len(one) == len(other) else (str(len(one) or none), str(len(other) or none))
+
+
+def _list_names(scenario: Scenario) -> tuple[object, ...]:
+    return read_names(scenario)[0].names, scenario.traffic.names
+
+
+def _iter_node_differences(one: Scenario, other: Scenario) -> Iterator[Difference]:
+    ours = _read_node_values(one)
+    theirs = _read_node_values(other)
+    names = read_names(other)[0]
+    for node, key in sorted(ours.keys() | theirs.keys()):
+        values = ours.get((node, key), _NODE_KEYS[key]), theirs.get((node, key), _NODE_KEYS[key])
+        if values[0] != values[1] and node < other.network.nodes:
+            yield Difference(f"node.{key}", values, clean(names.get(node)))
+
+
+def _read_node_values(scenario: Scenario) -> dict[tuple[int, str], str]:
+    values = {}
+    for entry in scenario.node:
+        for key in _NODE_KEYS:
+            if (value := getattr(entry, key)) not in ("", None):
+                values[entry.index, key] = f"{value:g} %" if key == "share" else clean(str(value), 40)
+    return values
+
+
 def _read_values(scenario: Scenario) -> dict[str, Any]:
     """Return the values by key, the protocol's first."""
     table = {"consensus": _read_parameters(scenario)}
-    table |= {key: value for key, value in to_table(scenario).items() if key not in (*NOT_OF_SETUP, "consensus")}
-    values = {key: value for key, value in _flatten(table) if key not in _LATENCY_KEYS}
+    table |= {key: value for key, value in to_table(scenario).items() if key not in (*NOT_OF_SETUP, *_OWN_WORDS)}
+    values = {key: value for key, value in _flatten(table) if key not in _OWN_WORDS}
     return values | {LATENCY: describe_latency(scenario.network)}
 
 
@@ -138,7 +189,7 @@ def _name_side(scenario: Scenario, differences: Sequence[Difference], side: int)
         return Side(value, presentation.short, value, ", ".join(described) or presentation.brief)
     value = truncate(value, _VALUE_CELLS)
     more = " etc." if len(differences) > 1 else ""
-    label = truncate(name_key(first.key), max(1, NAME_CELLS - cell_len(f" {value}{more}")))
+    label = truncate(first.label, max(1, NAME_CELLS - cell_len(f" {value}{more}")))
     name = f"{label} {value}{more}"
     is_whole = described == [name]
     return Side(name, value + more, f"“{name}”", presentation.title if is_whole else ", ".join(described))

@@ -87,8 +87,10 @@ def _iter_protocol_conditions(scenario: Scenario) -> Iterator[tuple[str, bool, s
     has_equal_votes = protocol in ONE_VOTE_EACH and scenario.nodes.stake_coins > 0
     yield "nodes.stake_coins", has_equal_votes, f"under {protocol}, where any stake above 0 gives one vote"
     yield _STAKES, protocol in _MINED, f"under {protocol}, which counts hash rates"
-    has_only_rates = all(entry.is_only_rate for entry in scenario.node)
-    rates = f"{_HASH_RATES} nodes.hash_rates_per_s{' node' if has_only_rates else ''}"
+    has_only_votes = protocol in ONE_VOTE_EACH and all(entry.share != 0 for entry in scenario.node)
+    yield "node.share", has_only_votes, f"under {protocol}, where each validator has one vote"
+    rates = f"{_HASH_RATES} nodes.hash_rates_per_s node.hash_rate_per_s"
+    rates += " node" if all(entry.is_only_rate for entry in scenario.node) else ""
     yield rates, protocol not in _MINED, f"under {protocol}, where nobody mines"
     if protocol == "proof-of-authority":
         yield _STAKES, parameters.signers > 0, "unless consensus.signers is 0"

@@ -17,6 +17,7 @@ import msgspec
 from msgspec.structs import replace
 
 from app.base.formatting import format_span, plural
+from app.run.commands.caveats import is_mined
 from app.run.protocols.presentation import find_presentation
 from app.run.sharing import find_line_scenario
 from chain.consensus.registry import MANY_VOTES, ONE_VOTE_EACH
@@ -99,10 +100,6 @@ def _give_resources(scenario: Scenario) -> NodesParameters:
     return nodes
 
 
-def _is_mined(parameters: Any) -> bool:
-    return hasattr(parameters, "joules_per_terahash")  # only proof of work has this parameter
-
-
 def describe_adaptation(before: Scenario, after: Scenario) -> list[str]:
     """Return what a change of the setup has changed besides, as sentences."""
     old = get_consensus_parameters(before)
@@ -119,9 +116,9 @@ def describe_adaptation(before: Scenario, after: Scenario) -> list[str]:
         )
     if getattr(old, "mining", "") == "manual" != getattr(new, "mining", ""):
         notes.append("Blocks are now made automatically, not only on request.")
-    if _is_mined(old) and not _is_mined(new) and len(set(compute_hash_rates(before, before.seed).values())) > 1:
+    if is_mined(old) and not is_mined(new) and len(set(compute_hash_rates(before, before.seed).values())) > 1:
         notes.append(f"{title} has no mining, so faster computers gain nothing under it.")
-    is_stake_lost = _is_mined(new) and not _is_mined(old)
+    is_stake_lost = is_mined(new) and not is_mined(old)
     if is_stake_lost and len(set(compute_stakes(before))) > 1:
         notes.append(f"{title} has no deposits, so larger stakes gain nothing under it.")
     return notes
@@ -130,7 +127,7 @@ def describe_adaptation(before: Scenario, after: Scenario) -> list[str]:
 def list_parameters(scenario: Scenario) -> tuple[RunParameter, ...]:
     """Return a scenario's fields: network and resources first, then the protocol's parameters."""
     parameters = get_consensus_parameters(scenario)
-    resource_key = "hash_rate_per_s" if _is_mined(parameters) else "stake_coins"
+    resource_key = "hash_rate_per_s" if is_mined(parameters) else "stake_coins"
     resource = () if parameters.protocol in ONE_VOTE_EACH else (resource_key,)
     common = [
         *_read_struct("access", scenario.access, ("kind",)),

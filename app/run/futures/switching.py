@@ -20,7 +20,7 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.base.formatting import format_coins, format_span, to_sentence
+from app.base.formatting import format_coins, format_span, name_node, to_sentence
 from app.run.address_holders import Holders
 from app.run.blocks.index import get_index
 from app.run.commands.caveats import describe_simplification
@@ -157,7 +157,8 @@ class ScenarioSwitch:
         world = self.simulation.world
         if isinstance(command, c.SubmitTransaction | c.RequestCoins) and command.node >= world.node_count:
             node = _find_online(world)
-            self._notes[f"{self._name(command)} went through n{node:02d}, since n{command.node:02d} is gone."] += 1
+            way = f"{name_node(world, node)}, since {name_node(self.original.world, command.node)} is gone"
+            self._notes[f"{self._name(command)} went through {way}."] += 1
             command = replace(command, node=node)
         if isinstance(command, c.SubmitTransaction):
             self._send(command)

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from app.base.formatting import join_names, plural
 from app.run.differences import NOT_OF_SETUP, list_differences, read_setup
 from app.run.idle_keys import find_idle_keys
-from app.run.new_run import name_key, warn_of_memory
+from app.run.new_run import warn_of_memory
 from chain.scenario import Scenario
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
@@ -33,8 +33,8 @@ def describe_idle_value(before: Scenario, scenario: Scenario, typed: Iterable[st
             return f"{key} has no effect on what happens in a run."
         if key in reasons:
             return f"{key} has no effect {reasons[key]}."
-    idle = (change.key for change in list_differences(before, scenario) if change.key in reasons)
-    return next((f"“{name_key(key)}” has no effect {reasons[key]}." for key in idle), "")
+    idle = (change for change in list_differences(before, scenario) if change.key in reasons)
+    return next((f"“{change.label}” has no effect {reasons[change.key]}." for change in idle), "")
 
 
 def describe_replay(run: Simulation, scenario: Scenario) -> str:

@@ -14,6 +14,7 @@ from textual import on
 from textual.widgets import Input, Select, Static
 
 from app.base.text import clean
+from app.run.commands.caveats import describe_network
 from app.run.differences import read_setup
 from app.run.futures.what_if import describe_idle_value, describe_replay, find_obstacle
 from app.run.new_run import (
@@ -38,6 +39,7 @@ from app.run.saves.starting import (
     read_shipped_scenario,
 )
 from app.terminal.shell.forms import Act, Dialog, Form, FormButton, Refused, Values
+from app.terminal.timeline.nodes_and_plan import RENUMBERED, Draft, PlanDialog
 from app.terminal.timeline.parameter_form import Heading, ParameterField, ParameterForm
 from app.terminal.timeline.switching import check_own, find_refusal, find_selected_payment, replay_with
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -50,6 +52,7 @@ DEFAULT: Final = "classroom"
 HASH_RATE: Final = "nodes.hash_rate_per_s"
 NODES: Final = "network.nodes"
 INTERVAL_ID: Final = "consensus-interval"
+PLAN_KEY: Final = "f2"
 WIDTH: Final = 96
 
 
@@ -65,12 +68,17 @@ def ask_what_if(app: WalletProgram) -> None:
     app.push_screen(NewRunScreen(is_what_if=True))
 
 
+def ask_nodes_and_plan(app: WalletProgram) -> None:
+    """Open the form with the list of its nodes and events on top."""
+    app.push_screen(NewRunScreen(is_what_if=not find_refusal(app), opens_plan=True))
+
+
 class NewRunScreen(Dialog):
     """Start a run with a protocol and parameters of your choice, or replay this run with them."""
 
     app: WalletProgram
 
-    def __init__(self, protocol: str = "", *, is_what_if: bool = False) -> None:
+    def __init__(self, protocol: str = "", *, is_what_if: bool = False, opens_plan: bool = False) -> None:
         """``protocol`` replaces that of the default scenario. ``is_what_if`` makes replaying the main action."""
         session = self.app.run_shown
         self._is_what_if = is_what_if
@@ -80,9 +88,17 @@ class NewRunScreen(Dialog):
         """The scenario as it was chosen, with its own protocol."""
         self._scenario = _replace_protocol(self._base, protocol) if protocol else self._base
         self._to_replay: Scenario | None = None
+        self._opens_plan = opens_plan
+        self._drafts: dict[str, Draft] = {}
+        """The scenarios whose nodes or plan have been edited, by name."""
         self._entered: dict[str, str] = {}
         """What the user has typed or chosen for this scenario, by key. It outlasts a change of protocol."""
         super().__init__(self._build_form(str(session.simulation.seed)))
+
+    def on_mount(self) -> None:
+        """Go on to the nodes and the plan, if they were asked for."""
+        if self._opens_plan:
+            self.call_after_refresh(self.form.do, self._open_plan)
 
     def _begin(self, name: str = "") -> None:
         """Begin a question with what is changed most."""
@@ -108,9 +124,7 @@ class NewRunScreen(Dialog):
         for is_own, parameters in groupby(list_parameters(scenario), lambda found: found.key.startswith("consensus.")):
             rows.append(Heading(presentation.title if is_own else "Network"))
             rows += [_build_field(scenario, parameter, self._entered) for parameter in parameters]
-        begin = _Action("Begin", self._begin_run, "ctrl+s")
-        what_if = _Action("What if", self._replay_run, "f3")
-        main, other = (what_if, begin) if self._is_what_if else (begin, what_if)
+        *others, main = self._list_actions()
         return ParameterForm(
             "What if…" if self._is_what_if else "New run",
             self._describe(scenario),
@@ -118,9 +132,52 @@ class NewRunScreen(Dialog):
             button=main.title,
             act=main.act,
             key=main.key,
-            others=[] if find_refusal(self.app) else [FormButton(*other)],
+            others=[FormButton("Nodes and plan…", self._open_plan, PLAN_KEY), *(FormButton(*one) for one in others)],
             width=WIDTH,
         )
+
+    def _list_actions(self) -> list[_Action]:
+        """Return what can be done with the setup. The main action is the last."""
+        begin = _Action("Begin", self._begin_run, "ctrl+s")
+        what_if = _Action("What if", self._replay_run, "f3")
+        if find_refusal(self.app):
+            return [begin]
+        return [begin, what_if] if self._is_what_if else [what_if, begin]
+
+    def _open_plan(self, values: Values) -> None:
+        scenario = self._read_scenario(values)
+        draft = self._get_draft()._replace(scenario=scenario)
+        ways = [(action.title, action.key) for action in self._list_actions()]
+        kept = self._present.network.nodes if self._base is self._present else 0
+        dialog = PlanDialog(draft, read_seed(values["seed"]), ways, kept)
+
+        async def go_on(key: str | None) -> None:
+            if dialog.draft != draft:
+                self._drafts[self._base.name] = dialog.draft
+                self._scenario = dialog.draft.scenario
+                self._entered.clear()
+                await self.show(self._build_form(values["seed"]), instead=True)
+            for button in self.form.buttons:
+                if button.key == key:
+                    button.press()
+
+        self.app.push_screen(dialog, go_on)
+
+    def _get_draft(self) -> Draft:
+        return self._drafts.get(self._base.name, Draft(self._base))
+
+    def action_back(self) -> None:
+        """Close, but ask before changes to nodes or the plan are lost."""
+        if not self._drafts:
+            super().action_back()
+            return
+        lead = "Your changes to the nodes and the plan haven't been used yet. Go back to begin a run with them."
+        question = Dialog(Form("Discard your changes?", lead, button="Discard", variant="error"))
+        self.app.push_screen(question, self._discard)
+
+    def _discard(self, is_confirmed: object) -> None:
+        if is_confirmed:
+            self.dismiss()
 
     def _describe(self, scenario: Scenario) -> str:
         if self._is_what_if and self._base is self._present:
@@ -148,7 +205,7 @@ class NewRunScreen(Dialog):
                 for parameter in list_parameters(self._scenario)
                 if parameter.key.startswith(("access.", "network."))
             ]
-        self._scenario = _replace_protocol(self._base, protocol)
+        self._scenario = _replace_protocol(self._get_draft().scenario, protocol)
         with suppress(ChainroomError):  # an invalid value is not kept
             self._scenario = build_scenario(self._scenario, {key: values[key] for key in common})
         await self.show(self._build_form(values["seed"]), instead=True, focus=str(event.select.id))
@@ -177,7 +234,8 @@ class NewRunScreen(Dialog):
             values = self.form.read()
             scenario = self._read_scenario(values)
             self.form.query_one(".lead", Static).update(self._describe(scenario))
-            self.form.show_message(self._describe_idle(scenario, values) or warn_of_memory(scenario))
+            warning = warn_of_memory(scenario) or describe_network(scenario, read_seed(values["seed"]))
+            self.form.show_message(self._describe_idle(scenario, values) or warning)
 
     def _describe_idle(self, scenario: Scenario, values: Values) -> str:
         return describe_idle_value(self._base, scenario, map(get_key, list_other_settings(values[OTHER])))
@@ -197,6 +255,8 @@ class NewRunScreen(Dialog):
         scenario = self._read_scenario(values)
         if self._base is not self._present:
             raise Refused("Another scenario needs a new run. Choose Begin.", "scenario")
+        if self._get_draft().is_renumbered:
+            raise Refused(f"{RENUMBERED} Choose Begin.")
         obstacle = find_obstacle(self.app.run_shown.simulation, scenario, read_seed(values["seed"]))
         if problem := obstacle or self._describe_idle(scenario, values):
             raise Refused(problem, OTHER if values[OTHER] else "")
@@ -230,7 +290,8 @@ def _check(scenario: Scenario, key: str, values: Values) -> None:
     except InvalidScenario as error:
         if key != NODES or error.thing == NODES:
             raise
-        raise ChainroomError(f"this scenario needs more nodes; for a smaller network, choose {DEFAULT}") from error
+        advice = f"remove them with {PLAN_KEY}, or choose {DEFAULT}"
+        raise ChainroomError(f"this scenario needs more nodes; for a smaller network, {advice}") from error
 
 
 def _read(key: str, text: str) -> str:

@@ -12,7 +12,7 @@ from textual.widgets import Static
 from app.base.models import Choice
 from app.base.storage.errors import WalletLocked
 from app.base.text import truncate
-from app.run.differences import PROTOCOL, name_change, read_setup
+from app.run.differences import NAMES, PROTOCOL, name_change, read_setup
 from app.run.futures.payment_comparison import RunCourse, compare_runs
 from app.run.futures.switching import ScenarioSwitch
 from app.run.new_run import set_protocol, warn_of_memory
@@ -155,7 +155,8 @@ async def replay_with(
     app.futures.append(other)
     await app.switch_future(other)
     try:
-        await _show_comparison(app, session, courses, switch.notes, selected=selected, is_tour=is_tour)
+        if courses:
+            await _show_comparison(app, session, courses, switch.notes, selected=selected, is_tour=is_tour)
     finally:
         app.run_shown.is_playing = was_playing
 
@@ -174,6 +175,8 @@ async def _replay(
     def work() -> Generator[str | None, None, list[RunCourse]]:
         for _ in switch.iter_steps():
             yield f"Replaying{change} … {switch.percent} %"
+        if [difference.key for difference in switch.differences] == [NAMES]:  # the two runs are the same
+            return []
         return (yield from compare_runs(original, switch.simulation, selected=selected))
 
     return switch, await _show_progress(app, work())
