@@ -3,6 +3,7 @@
 from typing import Annotated
 
 from fastapi import Body
+from pydantic import StrictBool
 
 from app.course.lesson import MAX_LETTERS
 from app.run.classes.drills import BaitName
@@ -66,10 +67,13 @@ async def close_bait(room: Room, drill_id: TargetId = "") -> None:
 
 
 @bait.put("/bait/few-answers", dependencies=is_teacher)
-async def decide_on_few_answers(room: Room, shows: Annotated[bool, Body(strict=True)], drill_id: TargetId = "") -> None:
+async def decide_on_few_answers(
+    room: Room, shows: Annotated[StrictBool | None, Body()] = None, drill_id: TargetId = ""
+) -> None:
     """Decide whether a drill that closes with one or two answers from phones `shows` them, or discards them.
 
     Until then, whatever would close it is refused with the rule `command/few-answers`, and its `id` as `drill`.
+    Null takes a decision back.
     """
     meant = next((drill for drill in list_drills(room) if drill.id == drill_id), None)
     if meant is None:

@@ -86,6 +86,13 @@ async def test_a_decision_does_not_cover_a_later_answer(room):
     assert "Only 2 students" in await room.refuse("teacher", "DELETE", "/class/bait")
 
 
+async def test_a_decision_can_be_taken_back(room):
+    await answer(room, True)
+    for shows in False, None:
+        await teach(room, "PUT", "/class/bait/few-answers", shows=shows)
+    assert "Only 1 student" in await room.refuse("teacher", "DELETE", "/class/bait")
+
+
 async def test_a_drill_stays_open_within_its_plan_until_it_is_ended(room):
     await answer(room, True)
     for position in 1, 0:

@@ -24,10 +24,13 @@ async def test_keys_in_a_menu_and_a_drill_with_one_answer_wait_for_the_teacher(s
         await desktop.keyboard.press(key)
     await expect(menu).to_have_value("rename")
     await expect(desktop.locator("#participants")).to_contain_text("Press Enter")
-    await desktop.keyboard.press("Enter")
-    await expect(desktop.locator("dialog")).to_contain_text("The personal code changes")
-    await desktop.get_by_role("button", name="Cancel").click()
-    await expect(menu).to_have_value("…")
+    for keys in ["Enter"], ["Space", *["ArrowDown"] * 5, "Enter"]:  # closed, and then open
+        await menu.focus()
+        for key in keys:
+            await desktop.keyboard.press(key, delay=50)
+        await expect(desktop.locator("dialog")).to_contain_text("The personal code changes")
+        await desktop.get_by_role("button", name="Cancel").click()
+        await expect(menu).to_have_value("…")
     assert presses == []
 
     await desktop.get_by_role("button", name="Send the bait").click()

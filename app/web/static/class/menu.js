@@ -41,7 +41,11 @@ export function confirmKeys(id, value, onChoose) {
     } else if (event.key === "Escape") reset(event);
     else keyed.add(event.target);
   };
+  // An open list keeps the press of Enter to itself, and passes only its release on.
+  const onkeyup = (event) => {
+    if (event.key === "Enter" && isBrowsed(id)) choose(event);
+  };
   // Removing a menu blurs it while the page is being drawn.
   const onblur = (event) => queueMicrotask(() => reset(event));
-  return { onchange, onkeydown, onblur, onpointerdown: reset };
+  return { onchange, onkeydown, onkeyup, onblur, onpointerdown: reset };
 }
