@@ -113,7 +113,7 @@ class _LineDialog(Dialog):
     def __init__(self, editor: NodeEditor, position: int | None) -> None:
         scenario = editor.scenario
         self._scenario = scenario
-        self._position = position
+        self._replaced = position
         examples = "\n".join(f"  {example}" for example in EXAMPLES).format(clean(editor.names.get(0)))
         lead = f"Write a time, and what happens then:\n{examples}\nThe faults are {', '.join(FAULTS)}."
         line = "" if position is None else write_line(scenario, scenario.event[position])
@@ -121,7 +121,7 @@ class _LineDialog(Dialog):
         super().__init__(Form("Plan an event", lead, [field], button="OK", act=self._plan, width=72))
 
     def _plan(self, values: Values) -> Planned:
-        return _explain_plainly(partial(plan_line, self._scenario, values["line"], self._position))
+        return _explain_plainly(partial(plan_line, self._scenario, values["line"], self._replaced))
 
     @on(Input.Changed)
     def on_typed(self) -> None:
