@@ -12,8 +12,8 @@ import click
 
 from app.cli.base import note
 from app.run.commands.caveats import list_caveats
-from app.run.idle_keys import Reasons, explain_always_idle, find_idle_keys
 from app.run.new_run import get_key
+from app.run.protocols.idle_keys import Reasons, explain_always_idle, find_idle_keys
 from chain.scenario import Scenario, to_table
 from chain.units import NEVER
 

@@ -102,7 +102,7 @@ def list_differences(one: Scenario, other: Scenario) -> list[Difference]:
         found.append(Difference(NAMES, ("old", "new")))
     if ours[PROTOCOL] == theirs[PROTOCOL]:
         return found
-    return [Difference(PROTOCOL, (_name_protocol(ours[PROTOCOL]), _name_protocol(theirs[PROTOCOL]))), *found]
+    return [Difference(PROTOCOL, (name_protocol(ours[PROTOCOL]), name_protocol(theirs[PROTOCOL]))), *found]
 
 
 def _count_apart(one: Sized, other: Sized, none: str) -> tuple[str, str]:
@@ -159,7 +159,7 @@ def _show(key: str, values: dict[str, Any]) -> str:
     return clean(text, 40) or "none"
 
 
-def _name_protocol(protocol: str) -> str:
+def name_protocol(protocol: str) -> str:
     """Return a protocol's title, abbreviated if it is long."""
     presentation = find_presentation(protocol)
     return presentation.title if len(presentation.title) <= NAME_CELLS else presentation.short

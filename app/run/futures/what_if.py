@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from app.base.formatting import join_names, plural
 from app.run.differences import NOT_OF_SETUP, list_differences, read_setup
-from app.run.idle_keys import find_idle_keys
 from app.run.new_run import warn_of_memory
+from app.run.protocols.idle_keys import find_idle_keys
 from chain.scenario import Scenario
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation

@@ -60,7 +60,7 @@ class NodeEditor:
             percent = 100 * weights[node] / total
             share = f"{percent:.1f} %" if 0 < percent < 1 else f"{percent:.0f} %"
             peers = [*map(self.names.get, self._list_peers(node))]
-            links = f"↔ {join_names(peers)}" if peers else "no links"
+            links = f"linked to {join_names(peers)}" if peers else "no links"
             joins = f"joins at {entry.joins}" if entry.joins else ""
             rows.append(NodeRow(entry.name, locations[node].city, share, links, joins))
         return rows

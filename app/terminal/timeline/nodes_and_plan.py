@@ -83,6 +83,8 @@ def _explain_plainly[T](change: Callable[[], T]) -> T:
 
 
 class _NodeDialog(Dialog):
+    """Change a node's name, place, share and links."""
+
     def on_descendant_focus(self) -> None:
         """Show the field's help."""
         assert isinstance(self.form, ParameterForm)
@@ -108,7 +110,7 @@ async def ask_node_change(app: WalletProgram, node: int) -> None:
 
 
 class _LineDialog(Dialog):
-    """Asks for a line of the plan."""
+    """Plan a payment or a fault."""
 
     def __init__(self, editor: NodeEditor, position: int | None) -> None:
         scenario = editor.scenario
@@ -132,7 +134,10 @@ class _LineDialog(Dialog):
 
 
 class PlanDialog(ChoiceDialog):
-    """Edits ``draft``. Returns the key of the chosen one of the ``ways`` on, each a title and a key."""
+    """Name, place and link the nodes, and plan payments and faults.
+
+    It edits ``draft``, and returns the key of the chosen one of the ``ways`` on, each a title and a key.
+    """
 
     DEFAULT_CSS = "PlanDialog Form { height: 100%; max-height: 32; }"
 

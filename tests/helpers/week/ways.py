@@ -83,6 +83,8 @@ KEYS = {
 }
 
 DIALOGS = {
+    "terminal.timeline.new_run:NewRunScreen.on_unmount": _WHAT_IF,
+    "terminal.timeline.nodes_and_plan:ask_node_change": _WHAT_IF,
     "terminal.application:ChainroomApp.on_mount": "open_window quit_window",
     "terminal.application:ChainroomApp.on_unmount": Unplayed("After a crash, it only adds a line to the journal"),
     "terminal.shell.run_screen:RunScreen.action_branch": "branch",

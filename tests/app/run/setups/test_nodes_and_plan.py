@@ -103,7 +103,7 @@ async def test_a_line_of_named_nodes_is_built_and_played_without_a_file(start_st
         for line in "5s Zoë pays Café 12", "9s partition Zoë for 9s":
             await pilot.press("f5")
             await fill(app, pilot, "Plan an event", line=line)
-        await app.wait_until(lambda: "40 %  ↔ Zoë and n02" in app.get_text())
+        await app.wait_until(lambda: "40 %  linked to Zoë and n02" in app.get_text())
         await pilot.press("escape", "escape")
         await app.wait_until(lambda: "Discard your changes?" in app.get_text())
         await pilot.press("escape", "ctrl+s")
