@@ -74,7 +74,6 @@ KEYS = {
     "key run.save": "save",
     "key run.serve": "let_others_join",
     "key run.switch": "try_protocol",
-    "key run.what-if": _WHAT_IF,
     "key app.menu": _MENU,
     "key app.palette": _MENU,
     "key app.help": _UNDOING,
