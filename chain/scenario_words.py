@@ -48,8 +48,11 @@ def read_words(reader: TomlReader, table: dict[str, Any], defaults: Mapping[str,
     nodes = NodeNames(_get_number(network, "nodes", defaults), _collect_names(table.get("node")))
     given = traffic.get("names", ())
     given = [name if isinstance(name, str) else "" for name in (given if isinstance(given, list | tuple) else [given])]
-    people = PersonNames(_get_number(traffic, "people", defaults), given, nodes.names)
+    people_count = _get_number(traffic, "people", defaults)
     changed: dict[str, Any] = {}
+    if (named := _name_payers(given, nodes, table.get("event"), people_count)) != given:
+        changed["traffic"] = traffic | {"names": named}
+    people = PersonNames(people_count, named, nodes.names)
     if isinstance(edges := network.get("edges"), list | tuple):
         find = partial(_resolve, reader, "network.edges", nodes.find)
         edges = map_values(edges, find)
@@ -58,6 +61,18 @@ def read_words(reader: TomlReader, table: dict[str, Any], defaults: Mapping[str,
         words = _EventWords(reader, nodes, people, _get_number(ledger, "decimals", defaults))
         changed["event"] = [words.read(f"event[{number}]", event) for number, event in enumerate(events)]
     return table | changed
+
+
+def _name_payers(given: list[str], nodes: NodeNames, events: Any, people_count: int) -> list[str]:
+    """Return the people's names. If a payment names a node, its person gets that name, unless they have one."""
+    tables = [event for event in events if isinstance(event, dict)] if isinstance(events, list | tuple) else []
+    wanted = {fold_name(str(event.get(key))) for event in tables for key in PERSON_KEYS["pay"] if key in event}
+    wanted -= {*map(fold_name, given)}
+    names = dict(enumerate(given))
+    for node, name in nodes.names.items():
+        if fold_name(name) in wanted and node < people_count and not names.get(node):
+            names[node] = name
+    return [names.get(rank, "") for rank in range(max(names, default=-1) + 1)]
 
 
 def _get_table(table: dict[str, Any], key: str) -> dict[str, Any]:

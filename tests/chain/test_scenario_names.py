@@ -136,6 +136,11 @@ def test_a_mistake_is_reported_with_its_line_and_what_is_allowed(old, new, line,
     assert any(f"line {line}" in row and allowed in row for row in report.splitlines()), report
 
 
+def test_a_payment_that_names_a_node_is_made_by_its_person():
+    scenario = load_scenario(STORY.replace('"ana"', '"Mallory"'), "story")
+    assert (scenario.event[0].command.payer, scenario.traffic.names) == (2, ("Ana", "Café", "Mallory"))
+
+
 def test_a_taken_first_name_is_replaced_and_no_other_changes():
     names = PersonNames(24, ["Ana", "", "Omar"], {1: "Ines", 2: "Lars"})
     changed = {rank: names.get(rank) for rank in range(24) if names.get(rank) != FIRST_NAMES[rank]}

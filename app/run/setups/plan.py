@@ -10,6 +10,7 @@ import msgspec
 from msgspec.structs import replace
 
 from app.run.faults.syntax import parse_fault, write_fault
+from app.run.scenario_writing import write_span
 from chain.errors import InvalidInput
 from chain.names import YOU, PersonNames, check_name, fold_name
 from chain.scenario import EventParameters, Scenario, apply_settings, read_names, to_table
@@ -42,17 +43,18 @@ def write_line(scenario: Scenario, event: EventParameters) -> str:
     """Return an event as it is typed."""
     nodes, people = read_names(scenario)
     command = event.command
+    at = write_span(event.at)
     if isinstance(command, Pay):
         payer = _name_party(people, command.payer)
         payee = _name_party(people, command.to)
         through = "" if command.node == OWN_NODE else f" through {nodes.get(command.node)}"
-        return f"{event.at} {payer} {'pay' if payer == YOU else 'pays'} {payee} {command.coins}{through}"
+        return f"{at} {payer} {'pay' if payer == YOU else 'pays'} {payee} {command.coins}{through}"
     if isinstance(command, c.Fault):
-        return f"{event.at} {write_fault(command, nodes.get)}"
+        return f"{at} {write_fault(command, nodes.get)}"
     table = map_nodes(msgspec.to_builtins(command), nodes.get, str)
     table |= {"amount": event.amount.replace(" ", "")} if event.amount else {}
     kind = table.pop("command")
-    return " ".join([str(event.at), kind, *(f"{key}={_write_value(value)}" for key, value in table.items())])
+    return " ".join([at, kind, *(f"{key}={_write_value(value)}" for key, value in table.items())])
 
 
 def _name_party(people: PersonNames, party: int | str) -> str:
@@ -126,7 +128,7 @@ def _introduce(scenario: Scenario, names: list[str]) -> tuple[Scenario, str]:
             raise InvalidInput("person", name, "a person", sentence=sentence)
         taken.add(rank)
         given[rank] = nodes.names.get(rank, name)
-    news = (f"{name} is a new person, at n{rank % nodes.node_count:02d}." for rank, name in given.items())
+    news = (f"{name} is new, and takes the place of {people.get(rank)}." for rank, name in given.items())
     return name_people(scenario, given), " ".join(news)
 
 

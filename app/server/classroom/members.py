@@ -73,8 +73,8 @@ def _rank_seat(world: World, seat: int) -> tuple[bool | int, ...]:
     """Return a key by which the best place for a newcomer comes first."""
     return (
         not _is_running(world, world.get_used_node(seat)),
-        seat in world.setup.node_names.names,  # the student's name would replace one of the scenario's story
         seat >= world.node_count and not world.setup.is_lesson,  # only a node of one's own can mine
+        seat in world.setup.node_names.names,  # the student's name replaces one of the scenario's story
         seat < len(get_people(world)),  # people with nodes of their own attack the network
         seat,
     )

@@ -241,6 +241,7 @@ class NewRunScreen(Dialog):
         return describe_idle_value(self._base, scenario, map(get_key, list_other_settings(values[OTHER])))
 
     def _read_scenario(self, values: Values) -> Scenario:
+        _check(self._scenario, NODES, values)
         typed = {
             parameter.key: _read(parameter.key, values[parameter.key]) for parameter in list_parameters(self._scenario)
         }
@@ -290,8 +291,8 @@ def _check(scenario: Scenario, key: str, values: Values) -> None:
     except InvalidScenario as error:
         if key != NODES or error.thing == NODES:
             raise
-        advice = f"remove them with {PLAN_KEY}, or choose {DEFAULT}"
-        raise ChainroomError(f"this scenario needs more nodes; for a smaller network, {advice}") from error
+        advice = f"keep {scenario.network.nodes} here and remove some with {PLAN_KEY}, or choose {DEFAULT}"
+        raise Refused(f"this scenario needs more nodes; for a smaller network, {advice}", NODES) from error
 
 
 def _read(key: str, text: str) -> str:

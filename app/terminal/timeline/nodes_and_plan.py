@@ -10,7 +10,7 @@ from textual import on
 from textual.content import Content
 from textual.widgets import Input
 
-from app.base.formatting import plural
+from app.base.formatting import plural, to_sentence
 from app.base.models import Choice
 from app.base.text import clean, fit
 from app.run.commands.caveats import describe_network
@@ -79,7 +79,9 @@ def _explain_plainly[T](change: Callable[[], T]) -> T:
         return change()
     except InvalidScenario as error:
         mistake = error.list_mistakes()[0]
-        raise Refused(mistake._replace(key=mistake.key.rpartition(".")[2]).describe()) from error
+        is_sentence = mistake.reason[:1].isupper()
+        text = mistake.reason if is_sentence else mistake._replace(key=mistake.key.rpartition(".")[2]).describe()
+        raise Refused(to_sentence(text)) from error
 
 
 class _NodeDialog(Dialog):

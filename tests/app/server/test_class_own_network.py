@@ -36,11 +36,10 @@ async def test_more_students_than_nodes_get_coins_and_pay(room):
     room.wait(90)
     for name in STUDENTS:
         assert (await room.do(name, "GET", "/class/me"))["coins"].startswith("96.9")
-    assert (await room.do(STUDENTS[0], "GET", "/class/me"))["mining"] is None
-    assert "share a node" in await room.refuse(STUDENTS[0], "POST", "/class/me/taps", count=1)
+    assert (await room.do(STUDENTS[-1], "GET", "/class/me"))["mining"] is None
+    assert "share a node" in await room.refuse(STUDENTS[-1], "POST", "/class/me/taps", count=1)
     screen = await room.do("teacher", "GET", "/class/screen")
-    assert screen["people"]["2"] == "Mallory"
-    assert {block["name"] for block in screen["chain"]} <= {*world.setup.node_names.names.values()}
+    assert (screen["people"]["2"], screen["people"]["5"]) == ("Student C", "Newcomer")
 
 
 async def test_the_teacher_names_nodes_and_a_student_keeps_their_name(room):
@@ -49,7 +48,7 @@ async def test_the_teacher_names_nodes_and_a_student_keeps_their_name(room):
     assert [entry.command for entry in room.host.session.simulation.log] == [Lag(where="n01-n02", by="2s"), StopNode(4)]
     assert "Mei is switched off" in await room.refuse("teacher", "POST", "/run/actions", text="stop-node node=@mei")
     await room.join("Mallory")
-    assert (await room.do("teacher", "GET", "/class/screen"))["people"]["2"] == "n02"
+    assert (await room.do("teacher", "GET", "/class/screen"))["people"]["2"] == "n02"  # she has another node
 
 
 async def test_the_class_is_continued_and_grows_by_seats(room, saves):
