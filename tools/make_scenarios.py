@@ -72,7 +72,8 @@ there are nodes, the extra entries are ignored.
 node's name, place, share, links, the time at which it joins, and its person. An event is one line, such as
 `30s Ana pays Café 12`, `1m partition Mallory for 2m` or `5m heal`; an unknown payer or payee becomes a new person. Then
 **Begin** a new run, or replay the open one with [What if](saves.md#what-if). **Edit…** on a node's page does that too.
-Removing any but the last nodes needs a new run. [Save as scenario](saves.md#saving-a-run-as-a-scenario) writes it all to a file.
+Removing any but the last nodes needs a new run.
+[Save as scenario](saves.md#saving-a-run-as-a-scenario) writes it all to a file.
 
 ## Names and coins
 
