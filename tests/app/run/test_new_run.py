@@ -214,7 +214,7 @@ async def test_enter_leads_through_the_text_fields_to_the_button(start_still: An
         for control, following in pairwise(stops):
             if isinstance(control, Input):
                 control.focus()
-                await app.wait_until(lambda: "enter next  f3 what if  ctrl+s begin" in app.get_text())
+                await app.wait_until(lambda: "enter next  f2 nodes and plan…  f3 what if" in app.get_text())
                 await pilot.press("enter")
                 assert app.focused is following
         assert app.run_shown is before
