@@ -178,6 +178,7 @@ async def keep_order(trial: Trial, cem: str) -> None:
 
 
 async def test_each_write_is_refused_when_late_and_counts_once_when_repeated(saves, access, monkeypatch, request):
+    monkeypatch.setattr("app.server.routes.teacher.AWAY_S", 10**6)  # real time must not change what is compared
     monkeypatch.setattr("app.server.rate_limit.BURST", 10**6)
     monkeypatch.setattr("app.server.classroom.room.NOTICE_S", 0)
     room = await open_room(saves, access, ["Ana", "Ben", "Cem"])
