@@ -84,7 +84,7 @@ def _explain_plainly[T](change: Callable[[], T]) -> T:
         raise Refused(to_sentence(text)) from error
 
 
-class _NodeDialog(Dialog):
+class NodeDialog(Dialog):
     """Change a node's name, place, share and links."""
 
     def on_descendant_focus(self) -> None:
@@ -106,12 +106,12 @@ async def ask_node_change(app: WalletProgram, node: int) -> None:
         return scenario
 
     form = build_node_form(NodeEditor(before, run.seed), node, f"Edit n{node:02d}", "Replay with this", take)
-    scenario = await app.push_screen_wait(_NodeDialog(form))
+    scenario = await app.push_screen_wait(NodeDialog(form))
     if scenario is not None and scenario != before:
         await replay_with(app, scenario, selected)
 
 
-class _LineDialog(Dialog):
+class LineDialog(Dialog):
     """Plan a payment or a fault."""
 
     def __init__(self, editor: NodeEditor, position: int | None) -> None:
@@ -216,14 +216,14 @@ class PlanDialog(ChoiceDialog):
             if scenario is not None:
                 self._show_scenario(scenario, f"{_NODE}/{node}")
 
-        self.app.push_screen(_NodeDialog(build_node_form(editor, node, title, "OK", lambda scenario: scenario)), show)
+        self.app.push_screen(NodeDialog(build_node_form(editor, node, title, "OK", lambda scenario: scenario)), show)
 
     def _edit_event(self, position: int | None) -> None:
         def show(planned: Planned | None) -> None:
             if planned is not None:
                 self._show_scenario(planned.scenario, f"{_EVENT}/{planned.position}", planned.news)
 
-        self.app.push_screen(_LineDialog(self._editor, position), show)
+        self.app.push_screen(LineDialog(self._editor, position), show)
 
     def _remove(self, _: Values) -> None:
         kind, _separator, number = self._get_key().partition("/")
