@@ -9,7 +9,6 @@ from app.base.formatting import (
     name_maker,
     plural,
     shorten_hash,
-    widen_for_names,
 )
 from app.base.models import Cell, Column, NamedValue, Table
 from app.run.address_holders import Holders
@@ -67,7 +66,7 @@ def build_stale_blocks(simulation: Simulation, _holders: Holders, at_us: TimeUs)
     empty = "No stale blocks yet. Partition the network (Network, c) and let both halves find blocks"
     table = Table(
         title=f"Blocks {len(records)}",
-        columns=widen_for_names(world, _STALE, "made by"),
+        columns=_STALE,
         items=records,
         build_row=build_row,
         name_entity=lambda record: Entity("block", record.hash),
