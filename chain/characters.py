@@ -15,6 +15,8 @@ UNPRINTABLE: Final = re.compile(
     f"\U0001bca0-\U0001bca3\U0001d173-\U0001d17a\U000e0000-\U000e007f\U000f0000-\U0010ffff{_NONCHARACTERS}]"
 )
 """Never extend it: a name that has been stored must still open."""
+JOINERS: Final = "\u200c\u200d\u180e"
+"""Invisible characters that belong to the spelling of Persian, Indic and Mongolian names."""
 
 
 def is_storable(text: str) -> bool:

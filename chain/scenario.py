@@ -4,7 +4,7 @@
 allowed. ``[[event]]`` tables are commands with a time: ``at = "30m"``, ``command = "cut-node"``.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
 from operator import index
@@ -23,27 +23,42 @@ from chain.economy.application_parameters import ApplicationParameters, build_ap
 from chain.economy.traffic import People, Sharing, TrafficParameters, build_signers
 from chain.errors import InvalidInput, InvalidScenario
 from chain.ledger.parameters import LedgerParameters
+from chain.names import NodeNames, PersonNames, check_name, fold_name
 from chain.network.parameters import MAX_NODES, NetworkParameters
 from chain.network.placement import build_places, check_place
 from chain.randomness import draw_below, draw_bytes, draw_normal
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION, merge_tables, read_earlier_defaults
+from chain.scenario_nodes import (
+    OPTIONAL_KEYS,
+    NodeParameters,
+    apply_shares,
+    check_node,
+    check_nodes,
+    check_unique,
+    iter_joining,
+    read_node_names,
+)
+from chain.scenario_words import read_words
 from chain.schema import AlreadyReported, list_keys, read_toml
 from chain.simulation.anchoring import Anchoring
 from chain.simulation.commands import Command, CutLink, Fault, OpenLink, SetLinkLag
 from chain.simulation.fault_base import get_parameters
 from chain.simulation.faults import check_fault
+from chain.simulation.planned_payment import LAST_PERSON, OWN_NODE, Pay, get_rank
 from chain.simulation.signer import Signer
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import Actor, WorldSetup
 from chain.toml_reader import TomlReader
 from chain.units import COIN, COIN_DECIMALS, Address, NodeId, Span, TimeUs
-from chain.wording import describe_unknown_node, format_value, quote_value
+from chain.wallet.address import is_address
+from chain.wording import format_value, quote_value
 from chain.work import KEY_WORK, spend
 
 FAUCET_COINS = 10_000_000
 ANCHOR_COINS = 100_000
 """Genesis balance of the consortium's account on the public chain of a hybrid network."""
 MAX_SEED = (1 << 63) - 1
+_WORD_DEFAULTS = {"nodes": NetworkParameters().nodes, "people": TrafficParameters().people, "decimals": COIN_DECIMALS}
 
 
 class NodesParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True, repr_omit_defaults=True):
@@ -59,15 +74,6 @@ class NodesParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True, r
     """Stake of each validator, in coins. Ethereum: 32."""
     stakes_coins: tuple[Annotated[int, Meta(ge=0, le=10**9)], ...] = ()
     """Stakes of the first nodes, in order; the other nodes do not validate. If empty, all stakes are equal."""
-
-
-class NodeParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """One ``[[node]]`` table."""
-
-    index: Annotated[int, Meta(ge=0)]
-    """The node that these settings are for, counted from 0."""
-    hash_rate_per_s: Annotated[int, Meta(ge=0, le=10**18)] | None = None
-    """Its hashes per second, instead of what ``[nodes]`` gives it."""
 
 
 class AccountParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -87,7 +93,9 @@ class EventParameters(msgspec.Struct, frozen=True):
     """One ``[[event]]`` table: a scheduled command."""
 
     at: Span
-    command: Command
+    command: Command | Pay
+    amount: str = ""
+    """The command's amount as it was written, if that is in coins. Its units depend on the ledger's decimals."""
 
 
 class ViewParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True, repr_omit_defaults=True):
@@ -179,9 +187,7 @@ def _list_keys() -> dict[str, list[str]]:
 
 def _read_table(reader: TomlReader, table: dict[str, Any], rules_version: int) -> Scenario:
     nested = merge_tables(read_earlier_defaults(rules_version).get("scenario", {}), table)
-    if isinstance(table.get("event"), (list, tuple)):
-        nested["event"] = [_nest_command(entry) for entry in table["event"]]
-    scenario = reader.convert(nested, Scenario)
+    scenario = reader.convert(read_words(reader, nested, _WORD_DEFAULTS), Scenario)
     parameters = _check_tables(reader, scenario, rules_version)
     for key in scenario.consensus:  # the table has no types, and so would keep a number's quotes
         if type(value := getattr(parameters, str(key), None)) in (int, str):
@@ -192,7 +198,10 @@ def _read_table(reader: TomlReader, table: dict[str, Any], rules_version: int) -
 def to_table(scenario: Scenario) -> dict[str, Any]:
     """Return the scenario as plain values for ``convert_scenario``."""
     table: dict[str, Any] = msgspec.to_builtins(scenario, enc_hook=str)
-    table["event"] = [{"at": entry["at"]} | entry["command"] for entry in table["event"]]
+    table["event"] = [_flatten_event(entry) for entry in table["event"]]
+    table["node"] = tuple(map(_leave_out_unset, table["node"]))
+    if not scenario.traffic.names:
+        del table["traffic"]["names"]
     if not scenario.student:  # earlier releases can then read the run
         del table["student"]
     if scenario.course_revision == 1:
@@ -202,6 +211,15 @@ def to_table(scenario: Scenario) -> dict[str, Any]:
     if not scenario.is_own:
         del table["is_own"]
     return table
+
+
+def _flatten_event(entry: dict[str, Any]) -> dict[str, Any]:
+    in_coins = {"amount": entry["amount"]} if entry["amount"] else {}
+    return {"at": entry["at"], **entry["command"], **in_coins}
+
+
+def _leave_out_unset(entry: dict[str, Any]) -> dict[str, Any]:
+    return {key: value for key, value in entry.items() if key not in OPTIONAL_KEYS or value not in ("", None)}
 
 
 def apply_settings(scenario: Scenario, settings: Iterable[str] | Mapping[str, Any]) -> Scenario:
@@ -265,14 +283,6 @@ def _parse_value(text: str) -> Any:
     return parsed["value"] if len(parsed) == 1 else text
 
 
-def _nest_command(entry: Any) -> Any:
-    """Move a command's keys into a nested table, as ``EventParameters`` expects."""
-    if not isinstance(entry, dict):
-        return entry
-    command = {key: value for key, value in entry.items() if key != "at"}
-    return {key: value for key, value in entry.items() if key == "at"} | {"command": command}
-
-
 def check_scenario(scenario: Scenario, rules_version: int = RULES_VERSION) -> None:
     """Check the constraints that the types cannot express. Raises InvalidScenario."""
     with TomlReader(InvalidScenario) as reader:
@@ -282,16 +292,12 @@ def check_scenario(scenario: Scenario, rules_version: int = RULES_VERSION) -> No
 def _check_tables(reader: TomlReader, scenario: Scenario, rules_version: int) -> Any:
     """Check the tables against each other. Return the typed parameters of the protocol, unless they have a mistake."""
     with reader.within():
-        for number, entry in enumerate(scenario.node):
-            with reader.within(f"node[{number}]"):
-                _check_node("index", entry.index, scenario)
+        check_nodes(reader, scenario.node, scenario.network.nodes)
+    with reader.within():
+        _check_people(reader, scenario)
     with reader.within():
         for number, event in enumerate(scenario.event):
-            for key in ("node", "other"):
-                with reader.within(f"event[{number}]"):
-                    _check_node(key, getattr(event.command, key, 0), scenario)
-            with reader.within(f"event[{number}]"):
-                _check_fault(event.command, scenario)
+            _check_event(reader, f"event[{number}]", event, scenario)
     with reader.within():
         if (count := len(scenario.nodes.hash_rates_per_s)) > (nodes := scenario.network.nodes):
             sentence = f"The list has {count} rates, but it can have at most {nodes}, one per node."
@@ -322,14 +328,40 @@ def _check_tables(reader: TomlReader, scenario: Scenario, rules_version: int) ->
     return parameters
 
 
-def _check_node(key: str, node: int, scenario: Scenario) -> None:
-    if not 0 <= node < scenario.network.nodes:
-        raise InvalidScenario(
-            key,
-            node,
-            f"0 to {scenario.network.nodes - 1}",
-            sentence=describe_unknown_node(node, scenario.network.nodes),
-        )
+def _check_people(reader: TomlReader, scenario: Scenario) -> None:
+    names = scenario.traffic.names
+    if not names:
+        return
+    if len(names) > scenario.traffic.people:
+        reader.refuse("traffic.names", f"There are {len(names)} names. Raise traffic.people to at least that number")
+    nodes = {fold_name(entry.name): entry.index for entry in scenario.node}
+    ranks: dict[str, int] = {}
+    for rank, name in enumerate(names):
+        with reader.at("traffic.names"):
+            if name:
+                check_name(name, is_node=False)
+                check_unique(name, ranks.setdefault(fold_name(name), rank) == rank, "Another person")
+                check_unique(name, nodes.get(fold_name(name), rank) == rank, "A node other than this person's")
+
+
+def _check_event(reader: TomlReader, key: str, event: EventParameters, scenario: Scenario) -> None:
+    for name in ("node", "other"):
+        with reader.within(key):
+            node = getattr(event.command, name, 0)
+            if not (isinstance(event.command, Pay) and node == OWN_NODE):
+                check_node(name, node, scenario.network.nodes)
+    with reader.within(key):
+        _check_fault(event.command, scenario)
+        if isinstance(event.command, Pay):
+            _check_party("from", event.command.payer, scenario.traffic.people)
+            _check_party("to", event.command.to, scenario.traffic.people)
+
+
+def _check_party(key: str, party: int | str, people: int) -> None:
+    is_known = is_address(party) if isinstance(party, str) else LAST_PERSON <= party < people
+    if not is_known:
+        sentence = f"There is no person number {party}, since traffic.people is {people}. Raise it, or use a name."
+        raise InvalidScenario(key, party, "the name of a simulated person", sentence=sentence)
 
 
 def _check_fault(command: Command, scenario: Scenario) -> None:
@@ -340,7 +372,8 @@ def _check_fault(command: Command, scenario: Scenario) -> None:
         except InvalidInput as error:
             raise _name_span_key(error, command) from None
         if location := getattr(command, "where", ""):
-            check_place(build_places(scenario.network, scenario.seed), location)
+            names = [entry.name for entry in scenario.node if entry.name]
+            check_place(build_places(scenario.network, scenario.seed), location, names)
 
 
 def _name_span_key(error: InvalidInput, fault: Fault) -> InvalidInput:
@@ -420,6 +453,7 @@ def compute_hash_rates(scenario: Scenario, seed: int) -> dict[NodeId, int]:
     for entry in scenario.node:
         if entry.hash_rate_per_s is not None:
             rates[entry.index] = entry.hash_rate_per_s
+    rates = apply_shares(rates, scenario.node, nodes.hash_rate_per_s)
     return {NodeId(node): rate for node, rate in enumerate(rates)}
 
 
@@ -427,9 +461,33 @@ def compute_stakes(scenario: Scenario) -> tuple[int, ...]:
     """Return the stake of each node, in units. Stakes beyond the last node are left out."""
     nodes = scenario.nodes
     count = scenario.network.nodes
-    if not nodes.stakes_coins:
-        return (nodes.stake_coins * COIN,) * count
-    return tuple(stake * COIN for stake in nodes.stakes_coins[:count]) + (0,) * (count - len(nodes.stakes_coins))
+    coins = [*nodes.stakes_coins, *[0] * count][:count] if nodes.stakes_coins else [nodes.stake_coins] * count
+    return tuple(apply_shares([stake * COIN for stake in coins], scenario.node, nodes.stake_coins * COIN))
+
+
+def read_names(scenario: Scenario) -> tuple[NodeNames, PersonNames]:
+    """Return the names of a scenario's nodes and people."""
+    nodes = read_node_names(scenario.node, scenario.network.nodes)
+    return nodes, PersonNames(scenario.traffic.people, scenario.traffic.names, nodes.names)
+
+
+def read_locations(scenario: Scenario) -> dict[int, str]:
+    """Return the cities and regions that a scenario has chosen, by node."""
+    return {entry.index: entry.place for entry in scenario.node if entry.place}
+
+
+def _iter_events(scenario: Scenario) -> Iterator[tuple[TimeUs, Command]]:
+    """Yield what the run does by itself. Each planned payment gets the ranks and the node that it has here."""
+    yield from iter_joining(scenario.node)
+    people = scenario.traffic.people
+    for entry in scenario.event:
+        command = entry.command
+        if isinstance(command, Pay):
+            payer = get_rank(command.payer, people)
+            to = command.to if isinstance(command.to, str) else get_rank(command.to, people)
+            node = payer % scenario.network.nodes if command.node == OWN_NODE else command.node
+            command = Pay(node=node, payer=payer, to=to, coins=command.coins)
+        yield TimeUs(int(entry.at)), command
 
 
 def build(
@@ -485,6 +543,7 @@ def build(
         sponsor=faucet,
         rules_version=rules_version,
     )
+    node_names, person_names = read_names(scenario)
     setup = WorldSetup(
         seed=seed,
         network=scenario.network,
@@ -497,8 +556,11 @@ def build(
         build_consensus=partial(protocol.build, parameters, context),
         build_actors=partial(_build_actors, scenario, seed, signers, members, rules_version),
         faucet_seed=faucet_seed,
-        events=tuple((TimeUs(int(entry.at)), entry.command) for entry in scenario.event),
+        events=tuple(_iter_events(scenario)),
         access=access,
+        node_names=node_names,
+        person_names=person_names,
+        locations=read_locations(scenario),
         rules_version=rules_version,
         codes={
             Address(bytes.fromhex(account.address[2:])): bytes.fromhex(account.code[2:])

@@ -38,8 +38,9 @@ PRIVATE_WORDS: Final = {
 EXEMPT_NAMES: Final = {
     "chain/contracts/selective_disclosure.py": {"place"},
     "chain/network/network.py": {"places"},
-    "chain/network/placement.py": {"place", "places", "build_places", "check_place"},
+    "chain/network/placement.py": {"place", "places", "build_places", "_build_place", "check_place"},
     "chain/network/timing.py": {"places"},
+    "chain/scenario_nodes.py": {"place"},
 }
 """By file: a field that is signed under its name, and places on the map."""
 

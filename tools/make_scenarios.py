@@ -17,36 +17,35 @@ from chain.economy.application import ApplicationParameters
 from chain.economy.traffic import TrafficParameters
 from chain.ledger.parameters import LedgerParameters
 from chain.network.parameters import NetworkParameters
-from chain.scenario import AccountParameters, NodeParameters, NodesParameters, Scenario, ViewParameters
+from chain.scenario import AccountParameters, NodesParameters, Scenario, ViewParameters
+from chain.scenario_nodes import NodeParameters
 from chain.simulation.commands import FAULTS, Command
+from chain.simulation.planned_payment import Pay
 
 DOCS: Final = Path(__file__).resolve().parents[1] / "docs"
 INTRODUCTION: Final = """# Scenario files
 
-To set up your own network, describe it in a TOML 1.1 file called a scenario. Every key has a default, so you only need
-to include the ones you want to change. Save this example as `halves.toml`:
+To set up your own network and story, describe them in a TOML 1.1 file called a scenario, or
+[build them in the program](#in-the-program). Every key has a default. Save this example as `story.toml`:
 
 ```toml
-title = "Two halves"
-
-[network]
-nodes = 12
-
-[consensus]
-protocol = "proof-of-work"
-interval = "10s"
-
-[[event]]
-at = "2m"
-command = "partition"
-where = "half"
-for = "4m"
+network = { nodes = 6 }
+consensus = { interval = "10s" }
+traffic = { names = ["Ana", "Café"] }
+node = [
+  { index = 2, name = "Mallory", place = "London", share = 40 },
+  { index = 5, name = "Newcomer", place = "asia", joins = "2m" },
+]
+event = [
+  { at = "30s", command = "pay", from = "Ana", to = "Café", coins = 12 },
+  { at = "1m", command = "partition", where = "Mallory", for = "2m" },
+]
 ```
 
 ```sh
-chainroom scenario check halves.toml    # names mistakes and what is allowed
-chainroom play halves.toml              # or: chainroom run halves.toml
-chainroom scenario show classroom       # how a packaged scenario is written; with --json, every key
+chainroom scenario check story.toml    # names mistakes and what is allowed
+chainroom play story.toml              # or: chainroom run story.toml
+chainroom scenario show cafe           # how a packaged scenario is written; with --json, every key
 ```
 
 Use `--set` to override individual keys, as in `chainroom run classroom --set consensus.interval=5s`. `--consensus raft`
@@ -66,6 +65,29 @@ error if a key passed to `--set` or `--vary` has no effect or is overridden by t
 `network.delay_us` has no effect with the default `delay_model`. It also warns you if your file contains a key that has
 no effect under any protocol, or an event scheduled after the run ends. If `nodes.stakes_coins` lists more stakes than
 there are nodes, the extra entries are ignored.
+
+## In the program
+
+**Nodes and plan** is in the menu, and behind `f2` in New run. It lists up to 100 nodes, and the planned events. Edit a
+node's name, place, share, links, the time at which it joins, and its person. An event is one line, such as
+`30s Ana pays Café 12`, `1m partition Mallory for 2m` or `5m heal`; an unknown payer or payee becomes a new person. Then
+**Begin** a new run, or replay the open one with [What if](saves.md#what-if). **Edit…** on a node's page does that too.
+Removing any but the last nodes needs a new run.
+[Save as scenario](saves.md#saving-a-run-as-a-scenario) writes it all to a file.
+
+## Names and coins
+
+- **A node** is given by its name, as `"n05"` or as `5`, in `network.edges` and in every event. Case and accents don't
+  matter. A name is one word that fits 12 cells, and isn't a number, a region or a word that faults use, such as `half`.
+  Renaming changes nothing that happens, so the digest stays the same. In a class, a participant's name wins.
+- **A person** is given by name in `pay`, also by a built-in one such as `Omar`. A node's name goes to its person, if
+  they have no given one. `you` is the last of them, and `to` may be an address. The first person pays through node 0,
+  the second through node 1, and so on, unless the event has a `node`. A payment is refused if that node is off, or if
+  the person lacks the coins.
+- **`coins` counts coins**, as in `12` or `0.5`. **A bare `amount` counts units**, of which a coin has 10⁹, or 10¹⁸ with
+  `ledger.decimals = 18`; stake always has 10⁹. Write `amount = "20 CR"` to give it in coins.
+- **A `share`** is of both hash rate and stake, so it survives a change of protocol. Where each validator has one vote,
+  only a share of 0 matters.
 """
 TABLES: Final[dict[str, type[msgspec.Struct]]] = {
     "Top level": Scenario,
@@ -84,7 +106,7 @@ TABLES: Final[dict[str, type[msgspec.Struct]]] = {
 def build_pages() -> dict[Path, str]:
     """Return the pages and their content."""
     tables = "".join(map(build_table, TABLES, TABLES.values(), strict=True))
-    others = [kind for kind in get_args(Command) if kind not in FAULTS.values()]
+    others = [Pay, *(kind for kind in get_args(Command) if kind not in FAULTS.values())]
     pages = {DOCS / "scenarios.md": INTRODUCTION + tables + build_commands("[[event]]", others)}
     pages[DOCS / "scenarios.md"] += "\nFor the remaining commands, see [Faults](faults.md).\n"
     before, heading, after = (DOCS / "faults.md").read_text(encoding="utf-8").partition("\n## What can go wrong\n")

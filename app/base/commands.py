@@ -59,6 +59,9 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.futures", "", "Futures", "Show how this run has branched; switch to another future, or compare the two.", "app.page('timeline.run_list:ask_future')", scope=RUN),
     CommandSpec("run.ahead", "H", "A hundred futures", "Simulate how the run may continue, for example to see how often a payment is reversed.", "app.page('timeline.futures:sample_futures')", scope=RUN),
     CommandSpec("run.switch", "", "Try another consensus", "Replay your payments and faults under another protocol, and compare the results.", "app.page('timeline.switching:ask_protocol')", scope=RUN),
+    CommandSpec("run.what-if", "", "What if…", "Replay your payments and faults with other settings, such as faster or smaller blocks, and compare the results.", "app.page('timeline.new_run:ask_what_if')", scope=RUN),
+    CommandSpec("run.plan", "", "Nodes and plan", "Name, place, link, add and remove nodes, and plan payments and faults.", "app.page('timeline.new_run:ask_nodes_and_plan')", scope=RUN),
+    CommandSpec("run.scenario", "", "Save as scenario", "Write this run's setup, faults and payments to a short file that you can read and edit.", "app.page('timeline.scenario_saving:ask_save_scenario')", scope=RUN),
     CommandSpec("run.save", "ctrl+s", "Save the run", "Name and save this run so that you can watch it again later.", "app.page('timeline.saved_runs:ask_save')", scope=RUN),
     CommandSpec("run.open", "o", "Replay or open a run", "Replay a saved run, or start a network; rename or delete your saves.", "app.page('timeline.run_list:ask_open')", scope=RUN),
     CommandSpec("run.own", "O", "Back to my network", "Leave a lesson, an attack or a recording, and return to your own run.", "app.page('shell.own_run:open_own')", scope=RUN),
@@ -186,6 +189,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("node.stop", "x", "Stop / start", "Take the node offline, or bring it back online.", "do('stop')", scope="node"),
     CommandSpec("node.cut", "C", "Cut / reconnect", "Isolate the node by cutting all its links, or reconnect it.", "do('cut')", scope="node"),
     CommandSpec("node.lag", "l", "Lag", "Delay this node's messages; press again to remove the delay.", "do('lag')", scope="node"),
+    CommandSpec("node.edit", "e", "Edit…", "Change this node's name, place, share or links, and replay the run with that.", "edit", scope="node"),
     CommandSpec("node.next", "right_square_bracket", "Next node", "Go to the next node's page.", "turn(1)", scope="node", back_key="left_square_bracket"),
 )
 # fmt: on
@@ -254,6 +258,7 @@ MENU_MAIN: Final = (
     "run.switch",
     "run.save",
     "run.open",
+    "run.what-if",
     "go.lesson",
     "do.fault",
     "go.find",

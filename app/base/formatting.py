@@ -7,11 +7,15 @@ from itertools import groupby
 from math import floor, log10
 from typing import Final, NamedTuple
 
+from rich.cells import cell_len
+
+from app.base.models import Column
 from app.base.text import clean
 from chain import units
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.ledger.parameters import LedgerParameters
+from chain.names import NAME_CELLS, fold_name
 from chain.simulation.world import World
 from chain.units import (
     COIN_DECIMALS,
@@ -29,14 +33,14 @@ from chain.units import (
     parse_span,
 )
 
-NAME_CELLS: Final = 12
-"""Maximum width of a node's name in tables and on the map."""
 MAX_NAMES: Final = 4
 """Number of names in a list before the rest are counted."""
 FULL_CELLS: Final = 48
 """Enough for a participant's full name."""
 _GROUP: Final = 7
 """Characters of an address between two spaces: six whole groups."""
+_NODE_ID: Final = re.compile(r"n00 to n[0-9]+|\bn(?P<node>[0-9]{2,6})\b")
+"""The range of all IDs is matched first, so that it stays as it is."""
 
 
 def format_span(span_us: int) -> str:
@@ -163,25 +167,58 @@ def group_address(text: str) -> str:
 
 
 def name_node(world: World, node: int, cells: int = NAME_CELLS) -> str:
-    """Return a node's name: ``n07``, or that of the participant who runs it."""
+    """Return a node's name: that of the participant who runs it, or else its own."""
     owner = world.tables.owners.get(node)
-    return (owner and clean(owner.name, cells)) or f"n{node:02d}"
+    return (owner and clean(owner.name, cells)) or name_simulated(world, node, cells)
+
+
+def name_simulated(world: World, node: int, cells: int = NAME_CELLS) -> str:
+    """Return a node's own name, whoever runs it: the scenario's, unless a participant has that too, or else ``n07``."""
+    name = world.setup.node_names.names.get(node)
+    if name is None or any(fold_name(owner.name) == fold_name(name) for owner in world.tables.owners.values()):
+        return f"n{node:02d}"
+    return clean(name, cells)
+
+
+def insert_names(world: World, text: str) -> str:
+    """Return a text of the engine, or a written fault, with the names of the nodes that the scenario has named."""
+
+    def name(found: re.Match[str]) -> str:
+        is_named = found["node"] and int(found["node"]) in world.setup.node_names.names
+        return name_node(world, int(found["node"]), FULL_CELLS) if is_named else found[0]
+
+    return _NODE_ID.sub(name, text)
+
+
+def measure_names(world: World) -> int:
+    """Return the width of the longest name that the scenario gives to a node; 0 without any."""
+    return max(map(cell_len, world.setup.node_names.names.values()), default=0)
+
+
+def widen_for_names(world: World, columns: Iterable[Column], *titles: str) -> tuple[Column, ...]:
+    """Return a table's columns, of which those with these titles have room for any node's name and a cursor."""
+    cells = measure_names(world) + 1
+    return tuple(
+        column._replace(width=max(column.width, cells)) if column.title in titles else column for column in columns
+    )
 
 
 def name_nodes(world: World, nodes: Iterable[int], cells: int = NAME_CELLS) -> str:
     """Return nodes in ascending order as ``n00–n03, n05``."""
+    named = {*world.tables.owners, *world.setup.node_names.names}
     parts = []
     for _, pairs in groupby(enumerate(nodes), key=lambda pair: pair[1] - pair[0]):
         run = [node for _, node in pairs]
         names = [name_node(world, node, cells) for node in run]
-        is_range = len(run) > 2 and not any(node in world.tables.owners for node in run)
+        is_range = len(run) > 2 and named.isdisjoint(run)
         parts += [f"{names[0]}–{names[-1]}"] if is_range else names
     return ", ".join(parts) or "nobody"
 
 
 def name_maker(world: World, block: BlockRecord, cells: int = NAME_CELLS) -> str:
     """Return the name of the node that made a block. Only later ones are by the participant who took it over."""
-    return name_node(world, block.origin, cells) if world.tables.is_by_owner(block) else f"n{block.origin:02d}"
+    name = name_node if world.tables.is_by_owner(block) else name_simulated
+    return name(world, block.origin, cells)
 
 
 def count_zeros(digits: str) -> int:

@@ -25,6 +25,8 @@ _LEAST_WORDS_CELLS: Final = 12
 """Room that the words before an amount need in order to say anything."""
 _GLUE: Final = "\u2007"
 """A figure space, which ``textwrap`` takes for part of a word."""
+_SECOND_CELL: Final = "\uffff"
+"""A noncharacter that follows each wide letter while ``textwrap``, which counts letters, breaks a text."""
 _MARKS_IN_A_ROW: Final = 2
 _ASKED: Final = re.compile(r"[Pp]ress [^.:?(\n]*|\(\? why\)")
 _KEY_LINE: Final = re.compile(r"^(?:(\w)  |\[(\w)\] )([^·\n]*\w)", re.MULTILINE)
@@ -130,9 +132,12 @@ def fit(text: str, width: int, justify: Justify = "left") -> str:
 
 def wrap(text: str, width: int, **options: Any) -> list[str]:
     """Break ``text`` into lines, but no quantity that fits on one. In a tiny window, the width may be less than one."""
+    if not text.isascii():
+        text = "".join(letter + _SECOND_CELL * (cell_len(letter) - 1) for letter in text)
     words = re.sub(SPACE_IN_NUMBER, _GLUE, text).split(" ")
     glued = " ".join([word if len(word) <= width else word.replace(_GLUE, " ") for word in words])
-    return [line.replace(_GLUE, " ") for line in textwrap.TextWrapper(max(1, width), **options).wrap(glued)]
+    lines = textwrap.TextWrapper(max(1, width), **options).wrap(glued)
+    return [line.replace(_GLUE, " ").replace(_SECOND_CELL, "") for line in lines]
 
 
 def set_in(text: str, width: int, line: str) -> str:

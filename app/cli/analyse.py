@@ -14,6 +14,7 @@ from app.base.storage.import_export import read_text
 from app.cli.base import json_option, print_json, print_table, print_text, saves_option
 from app.cli.completion import offer
 from app.cli.idle_keys import note_events, note_idle_keys
+from app.cli.node_option import NodeType
 from app.cli.root import cli
 from app.cli.run import reopen
 from app.cli.scenario_options import scenario_options
@@ -21,6 +22,7 @@ from app.cli.sources import is_scenario, read_scenario, refuse_changes, run_to
 from app.cli.wallet import find_account, open_keystore
 from app.run.csv_export import build_csv, make_harmless
 from app.run.faults.verdict_words import describe_failures, describe_notes
+from app.run.typed_nodes import find_node
 from app.views.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
 from app.views.analytics.readings import Readings
 from app.views.analytics.verdict import NetworkVerdict, build_verdict, describe_weakest, get_mark
@@ -73,7 +75,9 @@ class AnalysisReport(NamedTuple):
 @click.option("--weights", "file", metavar="FILE", help="TOML file with your own weights for the grades.")
 @click.option("--signal", "basis", metavar="NAME", help="Metric used to compute the signals [default: price].")
 @click.option("--address", metavar="ADDRESS", help="Show the portfolio of an address or of an account in your wallet.")
-@click.option("--node", type=int, metavar="N", help="Node to run the diagnosis from [default: the last running node].")
+@click.option(
+    "--node", type=NodeType(), metavar="N", help="Node to run the diagnosis from [default: the last running node]."
+)
 @json_option
 @click.option("--csv", "as_csv", is_flag=True, help="Print CSV.")
 @scenario_options
@@ -84,7 +88,7 @@ def analyse(
     file: str,
     basis: str,
     address: str,
-    node: int | None,
+    node: int | str | None,
     as_json: bool,
     as_csv: bool,
     settings: tuple[str, ...],
@@ -95,7 +99,8 @@ def analyse(
     weights = read_weights(read_text(file) if file else WEIGHTS)
     owner = _find_owner(address) if address else None
     simulation = _open_run(run, settings)
-    report = compute_report(simulation, metrics=metrics, weights=weights, watched=watched, owner=owner, node=node)
+    viewer = None if node is None else find_node(simulation.world, node)
+    report = compute_report(simulation, metrics=metrics, weights=weights, watched=watched, owner=owner, node=viewer)
     if as_json:
         print_json(_build_json(report))
         return

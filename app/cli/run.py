@@ -6,7 +6,7 @@ from typing import Any
 
 import click
 
-from app.base.formatting import format_amount, plural
+from app.base.formatting import format_amount, insert_names, plural
 from app.base.storage.errors import ExistingSave
 from app.base.storage.save_names import check_name
 from app.base.storage.saves import make_identity
@@ -97,7 +97,7 @@ def run(
         run_to(simulation, until_us, checkpoints)
     for event in simulation.history.records:
         if event.kind == "refused-command":
-            note(f"{format_time(event.time_us)}: {event.describe()}")
+            note(f"{format_time(event.time_us)}: {insert_names(simulation.world, event.describe())}")
     _note_refusals(simulation)
     report = compute_report(simulation) | {"wall_seconds": round(time.perf_counter() - started_s, 3)}
     if as_json:
@@ -193,7 +193,7 @@ def _describe_fault(world: World, fault: ActiveFault, found: dict[str, Any]) -> 
         after = "not recovered" if is_over else "still active"
     if isinstance(fault.command, Traffic):
         stood = f"{plural(count_skipped(world, fault), 'payment')} skipped, {stood}"
-    return f"{write_fault(fault.command)}: {stood} during the fault; {after}"
+    return f"{insert_names(world, write_fault(fault.command))}: {stood} during the fault; {after}"
 
 
 def _show(value: float | None, unit: str) -> str:

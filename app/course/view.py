@@ -22,7 +22,6 @@ from app.course.runs import get_student
 from app.course.story import StoryView, describe_story
 from app.course.wording import Reader
 from app.figures.model import COMMIT, Control, Drag, Figure, Pick, Type
-from app.run.address_holders import get_person_name
 from app.run.lesson_records import Kind
 from chain.simulation.double_spend_attack import get_people
 
@@ -366,7 +365,7 @@ def _find_lead(run: LessonRun) -> Lead:
 
 def _list_recipients(run: LessonRun) -> list[str]:
     """Return the names of the simulated people. The learner is the last of them."""
-    names = map(get_person_name, range(len(get_people(run.world)) - 1))
+    names = map(run.world.setup.person_names.get, range(len(get_people(run.world)) - 1))
     return [name for name in names if " " not in name]
 
 

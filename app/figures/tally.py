@@ -102,9 +102,15 @@ class Group(msgspec.Struct, frozen=True):
     amounts: Mapping[int, float]
     """By node."""
 
-    def stack(self, column: str, full: float, format_amount: Callable[[float], str]) -> list[Segment]:
-        """Return its segments in a column that holds the amount ``full``."""
-        shares = [(str(node), f"n{node:02d}", amount) for node, amount in self.amounts.items()]
+    def stack(
+        self,
+        column: str,
+        full: float,
+        format_amount: Callable[[float], str],
+        name: Callable[[int], str] = "n{:02d}".format,
+    ) -> list[Segment]:
+        """Return its segments in a column that holds the amount ``full``. ``name`` names the nodes."""
+        shares = [(str(node), name(node), amount) for node, amount in self.amounts.items()]
         if len(shares) > MAX_SEGMENTS:
             shares = [(self.name, self.name, sum(self.amounts.values()))]
         return [

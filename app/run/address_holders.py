@@ -6,11 +6,10 @@ The engine doesn't use these names.
 """
 
 import re
-import unicodedata
 from collections.abc import Callable, Mapping
 from copy import copy
 from difflib import get_close_matches
-from functools import lru_cache
+from functools import cached_property
 from typing import Final, Literal, NamedTuple
 
 from app.base.formatting import FULL_CELLS, name_node
@@ -18,10 +17,13 @@ from app.base.text import clean
 from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from app.run.lookalikes import shorten_apart
+from app.run.typed_nodes import list_typed_names, write_ids
 from chain.contracts.evm.host import ZERO_ADDRESS
+from chain.economy.traffic import People
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters
+from chain.names import fold_name
 from chain.simulation.world import World
 from chain.units import COIN_DECIMALS, Address, Hash
 from chain.wallet.address import encode_address, encode_ethereum_address, shorten_address
@@ -46,8 +48,7 @@ ZERO_NAME: Final = "zero address"
 _SIMULATED_NAME: Final = re.compile(rf"n\d\d+|faucet|{ZERO_NAME}", re.IGNORECASE)
 NO_KINDS: Final[Mapping[Address, HolderKind]] = {}
 MARK: Final = " (simulated)"
-PLAIN: Final = str.maketrans("łøđðı", "loddi")
-"""Letters with strokes, which NFKD doesn't separate."""
+_MINER_MARK: Final = " (miner)"
 
 
 class Holder(NamedTuple):
@@ -55,14 +56,6 @@ class Holder(NamedTuple):
 
     name: str
     kind: HolderKind
-
-
-@lru_cache(maxsize=4096)
-def fold_name(name: str, form: Literal["NFC", "NFKD"] = "NFKD") -> str:
-    """Normalize a name for comparison. NFKD ignores case and accents, NFC only case."""
-    letters = unicodedata.normalize(form, name.casefold().replace("’", "'"))  # phones type the curly one
-    letters = letters if form == "NFC" else letters.translate(PLAIN)
-    return " ".join("".join(letter for letter in letters if not unicodedata.combining(letter)).split())
 
 
 def has_ethereum_addresses(ledger: LedgerParameters) -> bool:
@@ -111,10 +104,13 @@ def _get_simulated(world: World) -> dict[Address, Holder]:
                 }
             else:
                 signers = enumerate(getattr(actor, "signers", ()))
-                holders |= {signer.address: Holder(get_person_name(rank), "person") for rank, signer in signers}
+                holders |= {
+                    signer.address: Holder(world.setup.person_names.get(rank), "person") for rank, signer in signers
+                }
         for node, residents in enumerate(world.access.residents):  # the last resident is the node itself
             holders[residents[-1]] = Holder(f"member {name_node(world, node)}", "member")
         holders[world.faucet.address] = Holder("faucet", "faucet")
+        holders |= _name_miners(world, holders)
         taken = {fold_name(owner.name) for owner in world.tables.owners.values()}
         given = taken | {word for name in taken for word in name.split()}  # the class calls Ana Ruiz "Ana"
         for address, (name, kind) in holders.items():
@@ -126,6 +122,24 @@ def _get_simulated(world: World) -> dict[Address, Holder]:
         holders |= {person.address: Holder(clean(person.name, FULL_CELLS), "participant") for person in people}
         known[:] = [(world.tables.owners, holders)]
     return holders
+
+
+def _name_miners(world: World, holders: Mapping[Address, Holder]) -> dict[Address, Holder]:
+    """Return the reward addresses of the named nodes. If anybody else has such a name, it is left to them."""
+    taken = {fold_name(holder.name) for holder in holders.values()}
+    miners = {}
+    for node, name in world.setup.node_names.names.items():
+        address = world.setup.proposers[node]
+        if holders[address].kind == "miner":
+            miners[address] = Holder(name + _MINER_MARK if fold_name(name) in taken else name, "miner")
+    return miners
+
+
+def _list_given_names(world: World) -> frozenset[str]:
+    """Return the names that the scenario has chosen for nodes, their reward addresses and people, folded."""
+    nodes = world.setup.node_names.names.values()
+    people = (name for actor in world.actors if isinstance(actor, People) for name in actor.parameters.names if name)
+    return frozenset(map(fold_name, (*nodes, *(name + _MINER_MARK for name in nodes), *people)))
 
 
 _named = per_world(list[tuple[object, dict[Address, str]]])
@@ -172,6 +186,10 @@ class Holders:
         self.is_in_full = False
         """Whether texts are for copying, so that nothing in them is shortened or replaced by a name."""
 
+    @cached_property
+    def _given_names(self) -> frozenset[str]:
+        return _list_given_names(self._world)
+
     def get_note(self, transaction: bytes) -> str:
         """Return the user's note on a transaction, or an empty string."""
         return self.notes.get(Hash(transaction), "")
@@ -196,8 +214,9 @@ class Holders:
             return self._simulated.get(address) or self.elsewhere.get(address)
         name = clean(label, 40)
         kind = self.kinds.get(address, "address book")
-        if _SIMULATED_NAME.fullmatch(name) and self._simulated.get(address, ("",))[0] != name:
-            name = f"{name} ({kind})"  # prevents impersonation of a node or the faucet
+        is_reserved = _SIMULATED_NAME.fullmatch(name) or fold_name(name) in self._given_names
+        if is_reserved and self._simulated.get(address, ("",))[0] != name:
+            name = f"{name} ({kind})"  # prevents impersonation of a node, a named person or the faucet
         return Holder(name, kind)
 
     def describe(self, address: Address | None) -> str:
@@ -267,8 +286,10 @@ class Holders:
         if exact := next((address for address, known in self.participants.items() if known == name), None):
             return exact  # in Thai, for example, names may differ only in a mark
         simulated = {address: holder.name for address, holder in self._simulated.items()}
+        setup = self._world.setup
+        ids = {setup.proposers[node]: f"n{node:02d}" for node in setup.node_names.names}  # a named node keeps its ID
         for form in "NFC", "NFKD":
-            for names in self.participants, self.labels, simulated:
+            for names in self.participants, self.labels, simulated, ids:
                 found = [address for address, known in names.items() if fold_name(known, form) == fold_name(name, form)]
                 if len(found) > 1:
                     allowed = "a name that only one person has; enter the address instead"
@@ -312,6 +333,7 @@ class Holders:
             name = holder.name.lower()
             if (
                 needle in name
+                or fold_name(needle) in fold_name(name)
                 or needle in holder.kind
                 or (needle.startswith("cr1") and encode_address(address).startswith(needle))
                 or (needle.startswith("0x") and self._is_ethereum and address.hex().startswith(needle[2:]))
@@ -320,23 +342,14 @@ class Holders:
         return [(address, holder) for *_, address, holder in sorted(found)[:limit]]
 
 
-FIRST_NAMES: Final = (
-    "Omar", "Ines", "Kenji", "Amara", "Lars", "Priya", "Mateo", "Yara", "Noah", "Zuri", "Elif", "Hugo",
-    "Mei", "Tariq", "Sofia", "Kofi", "Ana", "Ravi", "Freya", "Diego", "Aiko", "Malik", "Clara", "Tomas",
-    "Nadia", "Finn", "Leila", "Pavel", "Rosa", "Idris", "Greta", "Samir", "Luz", "Anton", "Hana", "Bruno",
-    "Asha", "Emil", "Farah", "Joao", "Kaya", "Otto", "Salma", "Viktor", "Wanda", "Yusuf", "Zoe", "Milan",
-)  # fmt: skip
-
-
-def get_person_name(rank: int) -> str:
-    """Return the name of a simulated person, by rank from 0. Names repeat with a number: ``Omar 2``."""
-    turn, index = divmod(rank, len(FIRST_NAMES))
-    return FIRST_NAMES[index] + (f" {turn + 1}" if turn else "")
-
-
 def find_people(world: World, text: str) -> str:
-    """Replace participants' names with their nodes: ``@Ana`` becomes ``n03``, and ``=@Ana`` becomes ``=3``."""
+    """Replace the names in a command with their nodes: ``@Ana`` becomes ``n03``, and ``=@Ana`` becomes ``=3``.
+
+    Participants come first. The names that the scenario gives to nodes also count without the ``@``.
+    """
     for node, owner in sorted(world.tables.owners.items(), key=lambda entry: -len(entry[1].name)):
         for mark, form in ("=@", f"={node}"), ("@", f"n{node:02d}"):
-            text = re.sub(mark + re.escape(owner.name), form, text, flags=re.IGNORECASE)
+            text = re.sub(rf"{mark}{re.escape(owner.name)}(?!\w)", form, text, flags=re.IGNORECASE)
+    for names in list_typed_names(world):
+        text = write_ids(text, names)
     return text

@@ -23,6 +23,7 @@ from app.run.tag import RunTag
 from app.run.work import RESULT, name_bookmarks, name_part
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.replay import Bookmark
+from chain.scenario import Scenario
 from chain.simulation import payees
 from chain.simulation.commands import Command, DoubleSpend, MineBlock, RequestCoins, SetPayee, SubmitTransaction
 from chain.simulation.simulation import Failure, Simulation
@@ -75,10 +76,10 @@ class Session(Playback):
     """Why the remote run can't be followed at the moment, as a sentence, or empty."""
     is_copy: bool = False
     """Whether the run belongs to another program, whose commands and clock it follows."""
-    copied_protocols: Sequence[str] = ()
-    """What ``list_protocols`` returns in that program, if its run has bookmarks from another protocol."""
-    inherited_protocols: dict[tuple[int, str], str] = field(default_factory=dict)
-    """The protocol of each bookmark that the parent had when this future began, by the bookmark's time and name."""
+    copied_origins: Sequence[str] = ()
+    """What ``name_origin`` (names.py) returns for each bookmark in that program, if any is from another setup."""
+    bookmark_setups: dict[tuple[int, str], Scenario] = field(default_factory=dict)
+    """For each bookmark from a future with another scenario, by its time and name, what it was written for."""
     has_own_account: bool = False
     """Whether the user has turned to an account of their own. Until then, a recording's future shows the story's."""
     own_from: int = -1
@@ -89,10 +90,15 @@ class Session(Playback):
         self.tag.is_visit |= self.replay is not None or bool(self.simulation.scenario.kind)
         self.known_parts = self.list_parts()
         if self.parent is not None:
-            inherited = zip(self.parent.bookmarks, self.parent.list_protocols(), strict=True)
-            self.inherited_protocols = {(bookmark.time_us, bookmark.name): name for bookmark, name in inherited}
+            self._inherit_bookmarks(self.parent)
         if self.own_from < 0:
             self.own_from = len(self.simulation.log)
+
+    def _inherit_bookmarks(self, parent: Session) -> None:
+        setup = parent.simulation.scenario
+        if isinstance(setup, Scenario) and setup != self.simulation.scenario:
+            self.bookmark_setups = {(bookmark.time_us, bookmark.name): setup for bookmark in parent.bookmarks}
+        self.bookmark_setups |= parent.bookmark_setups
 
     @property
     def shown_bookmarks(self) -> Sequence[Bookmark]:
@@ -100,13 +106,6 @@ class Session(Playback):
         if any(guide.is_sealed for guide in self.guides):
             return [bookmark for bookmark in self.bookmarks if read_record(bookmark) is None]
         return self.bookmarks
-
-    def list_protocols(self) -> Sequence[str]:
-        """Return the protocol under which each bookmark was written. A future takes over its parent's bookmarks."""
-        own = self.simulation.world.consensus.name
-        if len(self.copied_protocols) == len(self.bookmarks):
-            return self.copied_protocols
-        return [self.inherited_protocols.get((bookmark.time_us, bookmark.name), own) for bookmark in self.bookmarks]
 
     @property
     def has_applications(self) -> bool:

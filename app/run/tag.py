@@ -72,7 +72,7 @@ class RunTag(msgspec.Struct, omit_defaults=True):
     branched_us: int | None = None
     """When it was branched off another run of its family."""
     is_switched: bool = False
-    """Whether it began as another run of its family under another protocol."""
+    """Whether it began as another run of its family, replayed under another setup."""
     label: str = ""
     """The name that the user or an undoing has given it."""
     number: int = 0

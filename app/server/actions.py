@@ -3,7 +3,7 @@
 import re
 from typing import Final
 
-from app.base.formatting import FULL_CELLS, name_node, to_sentence
+from app.base.formatting import FULL_CELLS, insert_names, name_node, to_sentence
 from app.run.actions.language import MAKER, parse_actions
 from app.run.address_holders import find_people
 from app.run.attacks import NETWORK_ATTACKS
@@ -53,7 +53,7 @@ def name_action(run: Simulation, text: str) -> str:
     titles = {action: title for action, title, _ in list_menu()} | {HEAL: "Heal everything"}
     if text in titles:
         return titles[text]
-    [(_, plan)] = parse_actions([f"0s {text}"])
+    [(_, plan)] = parse_actions([f"0s {find_people(run.world, text)}"])
     first, *others = plan(run)
     is_maker = MAKER in text.split()  # its name would change with every block
     title = name_command(run.world, first, (lambda _: "the newest block's maker") if is_maker else None)
@@ -61,7 +61,7 @@ def name_action(run: Simulation, text: str) -> str:
 
 
 async def perform_action(host: SessionHost, text: str) -> None:
-    """Perform an action, in which ``@Ana`` stands for a participant's node. Raises ChainroomError."""
+    """Perform an action, in which ``@Ana`` stands for the node with that name. Raises ChainroomError."""
     text = find_people(host.world, text)
     if stranger := re.search(r"@\S+", text):
         raise Refusal("text", f"There is no “{stranger[0][1:]}” in this class.")
@@ -83,4 +83,4 @@ async def perform_commands(host: SessionHost, commands: list[Command]) -> None:
         names = (name_node(host.world, node, FULL_CELLS) for node in error.nodes)
         raise CommandRefused(error.rule, to_sentence(error.template.format(*names))) from None
     except CommandRefused as error:
-        raise CommandRefused(error.rule, to_sentence(error.message)) from None
+        raise CommandRefused(error.rule, to_sentence(insert_names(host.world, error.message))) from None

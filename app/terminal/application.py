@@ -422,6 +422,10 @@ class ChainroomApp(NavigableProgram):
             from app.terminal.course.attempt import follow_lesson
 
             follow_lesson(self)
+        elif self.world.setup.events and not self.is_following:
+            from app.terminal.shell.skipped_notices import announce_skipped
+
+            announce_skipped(self)
         if self.tour is not None:
             self.tour.follow_run()
 

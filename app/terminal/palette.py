@@ -42,16 +42,15 @@ def read_fault(app: WalletProgram, text: str) -> MenuEntry | None:
     from app.run.address_holders import find_people
     from app.run.advice import explain_mistake
     from app.run.faults.syntax import parse_fault
-    from app.terminal.views.network.faults import build_choice, start_fault
+    from app.terminal.views.network.faults import build_choice, check_location, start_fault
     from chain.errors import InvalidInput
-    from chain.network.placement import check_place
     from chain.simulation.commands import FAULTS
 
     if text.lower().partition(" ")[0] not in FAULTS or not (app.offers("go.lesson") and app.offers("do.fault")):
         return None
     try:
         fault = parse_fault(find_people(app.world, text))
-        check_place(app.world.network.places, fault.get_where() or "half")
+        check_location(app.world, fault)
     except InvalidInput as error:
         refusal = MenuEntry(text, act=partial(start_fault, app, text), obstacle=explain_mistake(error))
         return refusal if any(map(str.isdigit, text)) else None

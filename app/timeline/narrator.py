@@ -6,8 +6,10 @@ from typing import Final
 
 from app.base.formatting import to_sentence
 from app.run.actions.language import Plan, parse_actions
+from app.run.address_holders import find_people
 from app.run.advice import explain_mistake
 from app.run.commands.command_words import explain_recorded, find_transaction
+from app.run.commands.skipped_events import list_skipped
 from app.run.faults.liveness import is_halted
 from app.run.payments.transaction_view import Submission, TransactionView, TransactionViews
 from app.run.session import Session
@@ -61,7 +63,8 @@ class Narrator:
             raise CommandRefused("session/replay", "This is a recording, so you can't change it")
         if text and not text[0].isdigit():
             text = f"0s {text}"
-        actions = parse_actions([text] if text else [])
+        after, _, action = text.partition(" ")
+        actions = parse_actions([f"{after} {find_people(self.session.simulation.world, action)}"] if text else [])
         timed = ((TimeUs(self.session.cursor_us + after_us), plan) for after_us, plan in actions)
         self._plans = sorted([*self._plans, *timed], key=lambda timed_plan: timed_plan[0])
 
@@ -77,6 +80,7 @@ class Narrator:
             sentences = [
                 *((was_us, text) for text in self._iter_caption(was_us)),
                 *self._iter_commands(at_us),
+                *self._iter_skipped(was_us, at_us),
                 *((at_us, text) for text in (*refusals, *self._iter_headline())),
             ]
             silence_us = STORY_SILENCE_US if self._headline else SILENCE_US
@@ -139,6 +143,12 @@ class Narrator:
                 self._followed[index] = view.submission, _read_news(view)
         for _, index in sorted(events, key=lambda event: event[0]):
             yield at_us, explain_recorded(self.session, index, at_us)
+
+    def _iter_skipped(self, was_us: TimeUs, at_us: TimeUs) -> Iterator[tuple[TimeUs, str]]:
+        """Yield the scenario's events that were refused. Those at the very start belong to the first second."""
+        world = self.session.simulation.world
+        for event in list_skipped(world, was_us + 1 if was_us else 0, at_us):
+            yield at_us, event.describe(world)
 
     def _iter_news(self, at_us: TimeUs) -> Iterator[tuple[TimeUs, int]]:
         """Yield the time of its latest move and the position of its command, for each transaction that has news."""

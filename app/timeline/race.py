@@ -1,4 +1,4 @@
-"""The race of two protocols: the user's payments in both runs, the blocks and faults around them, and the conclusion.
+"""The race of two setups: the user's payments in both runs, the blocks and faults around them, and the conclusion.
 
 Payments that are far apart in time would be specks on one axis, so they are shown in separate *heats*.
 """
@@ -8,18 +8,19 @@ from collections.abc import Sequence
 from itertools import takewhile
 from typing import Final, NamedTuple
 
-from app.base.formatting import format_coins, format_span, name_node, plural, to_sentence
+from app.base.formatting import format_coins, format_span, insert_names, name_node, plural, to_sentence
 from app.base.models import BlockState, ChainBlock
 from app.base.text import clean
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical, get_finalized, get_node_head
 from app.run.blocks.known_chain import KnownChain
 from app.run.blocks.movements import read_transfer
+from app.run.differences import Side, name_sides, read_setup
 from app.run.faults.side_words import name_present
 from app.run.faults.sides import list_sides
 from app.run.futures.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse
+from app.run.names import name_time
 from app.run.payments.action_words import describe_action
-from app.run.protocols.presentation import find_presentation
 from app.timeline.race_conclusion import Conclusion, conclude
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.commands import Partition
@@ -28,7 +29,6 @@ from chain.simulation.fault_record import ActiveFault
 from chain.simulation.world import World
 from chain.units import MINUTE, SECOND, Hash, NodeId, TimeUs
 
-NAME_CELLS: Final = 18
 PAYEE_LETTERS: Final = 40
 MAX_BLOCKS: Final = 40
 """More blocks of a chain than any window has room for."""
@@ -82,12 +82,6 @@ class Heat(NamedTuple):
     """The position in each lane of the payment that the conclusion is about."""
 
 
-def name_protocol(protocol: str) -> str:
-    """Return a protocol's title, abbreviated if it is long."""
-    presentation = find_presentation(protocol)
-    return presentation.title if len(presentation.title) <= NAME_CELLS else presentation.short
-
-
 class Race:
     """Two runs with the same commands. ``heats`` has the payments that are shown together, the latest first."""
 
@@ -104,7 +98,8 @@ class Race:
         self._own_since_us = own_since_us
         self.runs = runs
         self.protocols = [run.ahead.world.consensus.name for run in runs]
-        self.names = [name_protocol(protocol) for protocol in self.protocols]
+        self.sides = name_sides(*(read_setup(run.ahead) for run in runs))
+        self.names = [side.name for side in self.sides]
         self._holders = holders
         known = {key: course for run in reversed(runs) for key, course in run.payments.items()}
         own = {key: course for key, course in known.items() if not course.is_from_faucet}
@@ -136,13 +131,25 @@ class Race:
             start_us, end_us = self._measure(keys)
             key = max(reversed(keys), key=lambda key: (key == self._selected, self._has_undone([key])))
             subject = keys.index(key)
-            conclusion = conclude(self.runs, self.names, key, self._name_subject(key, keys))
+            conclusion = conclude(self.runs, [side.spoken for side in self.sides], key, self._name_subject(key, keys))
         else:
             start_us = max(0, now_us - IDLE_US)
             end_us = start_us + IDLE_US
             conclusion = Conclusion(self._count_blocks(now_us))
-        lanes = [self._build_lane(run, keys, start_us, end_us) for run in self.runs]
+        pairs = zip(self.runs, self.sides, strict=True)
+        lanes = [self._build_lane(run, side, keys, start_us, end_us) for run, side in pairs]
         return Heat(start_us, end_us, now_us, lanes, conclusion, subject)
+
+    def describe_cost(self) -> str:
+        """Return what each run has cost the network, in the order of the lanes."""
+        one, other = (run.cost for run in self.runs)
+        counts = {
+            "stale blocks": (one.stale_blocks, other.stale_blocks),
+            "reorgs": (one.reorgs, other.reorgs),
+            "payments waiting": (one.waiting_payments, other.waiting_payments),
+        }
+        parts = [f"{label} {first} → {second}" for label, (first, second) in counts.items()]
+        return f"At {name_time(one.at_us)}: {' · '.join(parts)}"
 
     def _list_courses(self, keys: Sequence[PaymentKey]) -> list[PaymentCourse]:
         return [run.payments[key] for run in self.runs for key in keys if key in run.payments]
@@ -166,7 +173,7 @@ class Race:
 
     # The pictures -----------------------------------------------------------------------------------------------------
 
-    def _build_lane(self, run: RunCourse, keys: Sequence[PaymentKey], start_us: int, end_us: int) -> Lane:
+    def _build_lane(self, run: RunCourse, side: Side, keys: Sequence[PaymentKey], start_us: int, end_us: int) -> Lane:
         world = run.ahead.world
         known_us = TimeUs(min(end_us, world.now_us))
         since_us = max(0, start_us - (end_us - start_us) // 2)  # the blocks before the payment stand above its name
@@ -174,11 +181,11 @@ class Race:
         reader = _BlockReader(world, known_us, courses)
         faults = [fault for fault in world.faults if fault.since_us < end_us and since_us < fault.until_us]
         return Lane(
-            name=name_protocol(world.consensus.name),
-            brief=find_presentation(world.consensus.name).brief,
+            name=side.name,
+            brief=side.brief,
             chain=reader.list_chain(since_us),
             stale=reader.list_stale(start_us),
-            cuts=[Cut(_name_fault(fault), fault.since_us, fault.until_us) for fault in faults],
+            cuts=[Cut(_name_fault(world, fault), fault.since_us, fault.until_us) for fault in faults],
             payments=[(self._label(key), run.payments.get(key)) for key in keys],
             shortfalls={course.id: text for course in courses if (text := _find_shortfall(world, course))},
         )
@@ -216,9 +223,9 @@ class Race:
 
     def _count_blocks(self, at_us: TimeUs) -> str:
         counts = []
-        for name, run in zip(self.names, self.runs, strict=True):
+        for side, run in zip(self.sides, self.runs, strict=True):
             blocks = plural(get_canonical(run.ahead.world, at_us).height, "block")
-            counts.append(f"{name} has {blocks} ({get_finalized(run.ahead.world, at_us).height} final)")
+            counts.append(f"{side.spoken} has {blocks} ({get_finalized(run.ahead.world, at_us).height} final)")
         return f"You have no payments to compare yet: after {format_span(at_us)}, {' and '.join(counts)}."
 
 
@@ -228,10 +235,10 @@ def _find_shortfall(world: World, course: PaymentCourse) -> str:
     return next((name_present(side.turnout) for side in waiting), "")
 
 
-def _name_fault(fault: ActiveFault) -> str:
+def _name_fault(world: World, fault: ActiveFault) -> str:
     if isinstance(fault.command, Partition):
         return "The network is split"
-    return to_sentence(fault.command.describe()).removesuffix(".")
+    return to_sentence(insert_names(world, fault.command.describe())).removesuffix(".")
 
 
 class _BlockReader:

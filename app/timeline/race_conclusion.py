@@ -1,15 +1,15 @@
-"""The conclusion of a race: the first thing in which two protocols treat a payment differently.
+"""The conclusion of a race: the first thing in which two setups treat a payment differently.
 
 That is whether they undo it, and otherwise when it becomes final. Sentences are in the present tense, which also suits
 a forecast.
 """
 
 from collections.abc import Sequence
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from app.base.formatting import format_span
 from app.run.futures.payment_comparison import PaymentCourse, PaymentKey, RunCourse
-from chain.consensus.base import Finality
+from chain.consensus.base import Finality, Setup
 from chain.units import HOUR, MINUTE, NEVER, SECOND
 
 DEPTH_CAVEAT: Final = "Sooner isn't safer: finality by depth can still be undone."
@@ -30,7 +30,7 @@ class _Finisher(NamedTuple):
 
     name: str
     course: PaymentCourse
-    finality: Finality
+    consensus: Setup[Any]
 
     @property
     def wait_us(self) -> int:
@@ -46,11 +46,12 @@ def conclude(runs: Sequence[RunCourse], names: Sequence[str], key: PaymentKey, s
     """Compare what two runs do to a payment. ``subject`` names it: ``your payment to Mei``."""
     courses = [run.payments.get(key) for run in runs]
     finishers = [
-        _Finisher(name, course, run.ahead.world.consensus.rules.finality)
+        _Finisher(name, course, run.ahead.world.consensus)
         for name, course, run in zip(names, courses, runs, strict=True)
         if course is not None and is_finished(course)
     ]
-    if len(finishers) == len(runs) and not _is_sooner_unclear(*finishers):
+    fails_in_one = sum(course is not None and course.state == "failed" for course in courses) == 1
+    if len(finishers) == len(runs) and not (fails_in_one or _is_sooner_unclear(*finishers)):
         clause, caveat = _compare_finishers(finishers, subject)
     else:
         clause = _describe_both(names, courses, subject)
@@ -89,8 +90,10 @@ def _compare_finishers(finishers: Sequence[_Finisher], subject: str) -> Conclusi
     lead_us = _round_as_shown(loser.wait_us) - _round_as_shown(winner.wait_us)
     if not lead_us:
         return Conclusion(f"{shared}, and both make it final after {format_span(winner.wait_us)}")
-    caveat = DEPTH_CAVEAT if winner.finality is Finality.DEPTH else OTHER_CAVEAT
-    return Conclusion(f"{shared}; {winner.name} makes it final {format_span(lead_us)} sooner", caveat)
+    text = f"{shared}; {winner.name} makes it final {format_span(lead_us)} sooner"
+    if winner.consensus.rules.finality is Finality.DEPTH:
+        return Conclusion(text, DEPTH_CAVEAT)
+    return Conclusion(text, "" if winner.consensus.name == loser.consensus.name else OTHER_CAVEAT)
 
 
 def _contrast_undoing(undoer: _Finisher, keeper: _Finisher, subject: str) -> str:
@@ -126,18 +129,12 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     last = course.turns[-1]
     included = next((turn for turn in course.turns if turn.stage in ("in a block", "final")), None)
     is_canonical = course.state in _ON_CHAIN
-    if included is None and is_canonical:
-        return f"puts {what} in a block, but not in the sending node's chain"
-    if course.lacks_coins:
-        return f"refuses {what} for insufficient funds"
-    if included is None and course.state == "replaced":
-        return f"replaces {what} with one that has the same nonce"
-    if included is None and last.stage == "dropped":
-        return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block includes it"
     if included is None:
-        return f"leaves {what} waiting"
+        return _describe_exclusion(course, what)
     wait = format_span(included.at_us - course.sent_us)
     paid = f"puts {what} in a block after {wait}"
+    if course.state == "failed" and not course.is_undone:
+        return f"{paid}, where it fails"
     if course.is_undone:
         return f"{paid} but undoes it{_describe_return(course)}"
     finished = f"makes {what} final after {format_span(last.at_us - course.sent_us)}"
@@ -153,6 +150,19 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     if course.state == "final":
         return f"{paid} but makes it final only for other nodes"
     return f"{paid} but doesn't make it final"
+
+
+def _describe_exclusion(course: PaymentCourse, what: str) -> str:
+    """Return what becomes of a payment that its node never sees in a block."""
+    if course.state in _ON_CHAIN:
+        return f"puts {what} in a block, but not in the sending node's chain"
+    if course.lacks_coins:
+        return f"refuses {what} for insufficient funds"
+    if course.state == "replaced":
+        return f"replaces {what} with one that has the same nonce"
+    if course.turns[-1].stage == "dropped":
+        return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block includes it"
+    return f"leaves {what} waiting"
 
 
 def _describe_return(course: PaymentCourse) -> str:

@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Final, Literal
 
-from app.base.formatting import FULL_CELLS, name_maker, name_node
+from app.base.formatting import FULL_CELLS, name_maker, name_node, name_simulated
 from app.run.blocks.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
 from app.run.blocks.index import get_index
 from app.run.blocks.known_chain import KnownChain
@@ -101,7 +101,7 @@ def _list_secret(world: World, node: NodeId) -> list[ClassBlockModel]:
     blocks = []
     for number, (parent, block_id) in enumerate(pairwise(ids)):
         is_own = node in world.tables.owned_since_us or (node, agent.found_us[number]) in world.tables.templates
-        name = name_node(world, node, FULL_CELLS) if is_own else f"n{node:02d}"
+        name = name_node(world, node, FULL_CELLS) if is_own else name_simulated(world, node)
         height = record.height + 1 + number
         blocks.append(ClassBlockModel(block_id, parent, height, name, payments=0, state="secret", is_own=is_own))
     return blocks

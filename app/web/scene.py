@@ -6,6 +6,7 @@ from typing import Final, Literal
 
 import numpy as np
 
+from app.base.formatting import name_simulated
 from app.views.network.map import compute_groups, get_newest, get_spread
 from app.web.blocks import ClassBlockModel, get_block_id, get_leading_head, list_blocks
 from app.web.nodes import build_map, group_nodes
@@ -67,7 +68,7 @@ def list_links(world: World) -> list[tuple[int, int]]:
 def build_geography(world: World) -> Geography:
     """Return the map of a run."""
     land, positions = build_map(world)
-    names = [f"{location.city} (n{node:02d})" for node, location in enumerate(world.network.places)]
+    names = [f"{location.city} ({name_simulated(world, node)})" for node, location in enumerate(world.network.places)]
     return Geography(land, positions, list_links(world), names)
 
 

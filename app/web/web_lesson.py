@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
 
+from app.base.formatting import name_simulated
 from app.base.storage.saves import Saves
 from app.course import gestures
 from app.course.catalogue import find_lesson_of
@@ -308,7 +309,7 @@ class WebLesson(PageRun):
         return {
             "scene": build_scene(world, now_us, payment),
             "is_hurried": world.consensus.rules.interval_us / self.session.speed < MIN_ANIMATED_US,
-            "names": {node: f"n{node:02d}" for node in nodes},
+            "names": {node: name_simulated(world, node) for node in nodes},
             "run_story": story,
             "caption": "" if story is not None and caption == story.headline else caption,
             "payments": payments[:2],

@@ -63,6 +63,8 @@ class TrafficParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True,
     """Mean amount of a payment, in coins."""
     savings_coins: Annotated[int, Meta(ge=0, le=1_000_000)] = 2_000
     """Coins that each person has at the start."""
+    names: tuple[str, ...] = ()
+    """Names of the first people, of up to 12 letters. The first uses node 0, and so on. Empty ones stay as they are."""
 
     def compute_rate_per_1000_s(self) -> int:
         """Return the rate as an integer, as the run uses it."""

@@ -4,7 +4,7 @@ Nodes and links can be selected by their location: ``europe n03``, ``half``, or 
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
 from typing import Final
@@ -12,10 +12,11 @@ from typing import Final
 import numpy as np
 
 from chain.errors import InvalidInput
+from chain.names import fold_name
 from chain.network.parameters import NetworkParameters
-from chain.network.regions import CITIES, NAMES, REGIONS, SHARES
+from chain.network.regions import CITIES, NAMES, REGIONS, SHARES, City
 from chain.network.topology import Mask, Topology, draw_by_quota
-from chain.wording import format_value, join_choices
+from chain.wording import format_value, join_choices, offer_nearest
 
 SLUGS: Final = {name.lower().replace(" ", "-"): region for region, name in NAMES.items()}
 """Regions by name: ``north-america``, ``europe`` …"""
@@ -23,6 +24,8 @@ HALVES: Final = ("half", "minority", "all")
 """The western half of the nodes, the largest western minority, and all nodes."""
 BRIDGE: Final = "bridge"
 """Half of the nodes, except for one that stays connected to both sides."""
+MAX_OFFERED: Final = 8
+NONE_CHOSEN: Final[Mapping[int, str]] = {}
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,16 +42,46 @@ class Place:
     """Degrees east, only for display."""
 
 
-def build_places(parameters: NetworkParameters, seed: int) -> tuple[Place, ...]:
-    """Return each node's location. Regions follow their shares, or cycle through the given list, as do cities."""
+def build_places(
+    parameters: NetworkParameters, seed: int, chosen: Mapping[int, str] = NONE_CHOSEN
+) -> tuple[Place, ...]:
+    """Return each node's location. Regions follow their shares, or cycle through the given list, as do cities.
+
+    Some nodes may have ``chosen`` a city or a region. That moves no other node.
+    """
     used = dict.fromkeys(REGIONS, 0)
     places = []
     for region in _get_regions(parameters, seed):
-        cities = CITIES[region]
-        city = cities[used[region] % len(cities)]
+        places.append(_build_place(region, CITIES[region][used[region] % len(CITIES[region])]))
         used[region] += 1
-        places.append(Place(region, city.name, city.latitude, city.longitude))
+    for node, text in sorted(chosen.items()):
+        region, city = read_location(text)
+        if city is None and places[node].region != region:
+            city = CITIES[region][used[region] % len(CITIES[region])]
+            used[region] += 1
+        if city is not None:
+            places[node] = _build_place(region, city)
     return tuple(places)
+
+
+def _build_place(region: str, city: City) -> Place:
+    return Place(region, city.name, city.latitude, city.longitude)
+
+
+def read_location(text: str) -> tuple[str, City | None]:
+    """Return the region and the city in the name of either. Raises InvalidInput."""
+    word = fold_name(text.replace("-", " "))
+    for region, cities in CITIES.items():
+        if word in (region.lower(), NAMES[region].lower()):
+            return region, None
+        for city in cities:
+            if word == fold_name(city.name):
+                return region, city
+    names = [city.name for cities in CITIES.values() for city in cities]
+    offer = offer_nearest(word.title(), [*names, *NAMES.values()], 0.7)
+    advice = offer or f"Use a region ({', '.join(SLUGS)}) or a city ({', '.join(names)})."
+    sentence = f"The map has no place called '{format_value(text)}'. {advice}"
+    raise InvalidInput("place", text, "a region, or a city on the map", sentence=sentence)
 
 
 def _get_regions(parameters: NetworkParameters, seed: int) -> list[str]:
@@ -61,15 +94,19 @@ def _get_regions(parameters: NetworkParameters, seed: int) -> list[str]:
 # Selection by name --------------------------------------------------------------------------------------------------
 
 
-def find_nodes(places: Sequence[Place], text: str) -> tuple[int, ...]:
-    """Return the nodes selected by a text, in order. An empty region selects none. Raises InvalidInput."""
+def find_nodes(places: Sequence[Place], text: str, offered: Sequence[str] = ()) -> tuple[int, ...]:
+    """Return the nodes selected by a text, in order. An empty region selects none.
+
+    Raises InvalidInput, which mentions the ``offered`` names of nodes.
+    """
     words = re.sub(r"\b(north|south)\s+america\b", r"\1-america", text.lower())
     found = [_find(places, word) for word in re.findall(r"[^\s,]+", words)]
     if not found or None in found:
         names = ", ".join((*HALVES, *SLUGS))
         span = f"n00 to n{len(places) - 1:02d}"
+        nodes = ", ".join((*offered[:MAX_OFFERED], span))
         sentence = (
-            f"There is no place called '{format_value(text)}'. Use a node ({span}), a region ({', '.join(SLUGS)}), "
+            f"There is no place called '{format_value(text)}'. Use a node ({nodes}), a region ({', '.join(SLUGS)}), "
             f"{join_choices([*HALVES])}. Separate multiple values with spaces."
         )
         raise InvalidInput("where", text, f"{span}, {names}; several with spaces between", sentence=sentence)
@@ -85,10 +122,10 @@ def find_links(topology: Topology, places: Sequence[Place], text: str) -> Mask |
     return np.asarray((one[:, 0] & other[:, 1]) | (one[:, 1] & other[:, 0]))
 
 
-def check_place(places: Sequence[Place], text: str) -> None:
+def check_place(places: Sequence[Place], text: str, offered: Sequence[str] = ()) -> None:
     """Raise InvalidInput unless a text selects nodes or links."""
     if text != BRIDGE and _find_ends(places, text) is None:
-        find_nodes(places, text)
+        find_nodes(places, text, offered)
 
 
 def _find_ends(places: Sequence[Place], text: str) -> tuple[list[int], list[int]] | None:

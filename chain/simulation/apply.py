@@ -10,7 +10,7 @@ from typing import Any, cast
 
 from chain.adversary.behaviours import BEHAVIOURS, WITH_LIST, describe_refusal, get_refusal, turn
 from chain.adversary.byzantine import OtherView
-from chain.characters import is_storable
+from chain.characters import JOINERS, is_storable
 from chain.consensus.base import Effects, LocalView
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
@@ -39,6 +39,7 @@ from chain.simulation.facts import is_heaviest_followed
 from chain.simulation.faucet import request_coins, send_from_faucet
 from chain.simulation.faults import begin_fault, end_faults, find_faults, get_payers
 from chain.simulation.payees import apply_payee, end_payee, has_payee
+from chain.simulation.planned_payment import Pay, make_payment
 from chain.simulation.world import World
 from chain.units import COIN, DAY, Address, Hash, NodeId
 from chain.work import KEY_WORK, spend
@@ -46,8 +47,6 @@ from chain.work import KEY_WORK, spend
 DEPOSIT_LIMIT = 1_000_000 * COIN
 """Maximum amount per deposit, in 10⁻⁹ coins."""
 NAME_LIMIT = 24
-JOINERS = "\u200c\u200d\u180e"
-"""Invisible characters that belong to the spelling of Persian, Indic and Mongolian names."""
 """Maximum length of a name in characters."""
 MAX_LAG_US = DAY
 MAX_HASH_RATE_PER_S = 10**18
@@ -128,6 +127,12 @@ def _(command: c.SubmitTransaction, world: World) -> None:
 def _(command: c.RequestCoins, world: World) -> None:
     _check_online(world, command.node)
     request_coins(world, command)
+
+
+@_apply.register
+def _(command: Pay, world: World) -> None:
+    _check_online(world, command.node)
+    make_payment(world, command)
 
 
 def is_name(text: str, rules_version: int) -> bool:

@@ -114,4 +114,4 @@ def _list_blocks(world: World, records: list[BlockRecord], states: list[str]) ->
 def _name_maker(world: World, record: BlockRecord) -> str:
     """Return the name of the participant who made a block, or else that of its node."""
     owner = world.tables.owners.get(record.origin)
-    return owner.name if owner and world.tables.is_by_owner(record) else f"n{record.origin:02d}"
+    return owner.name if owner and world.tables.is_by_owner(record) else world.setup.node_names.get(record.origin)

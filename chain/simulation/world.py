@@ -39,6 +39,7 @@ from chain.ledger.block import Block
 from chain.ledger.ledger import Ledger
 from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction
+from chain.names import NodeNames, PersonNames
 from chain.network.network import Network
 from chain.network.parameters import NetworkParameters
 from chain.network.propagation import Spread
@@ -106,6 +107,11 @@ class WorldSetup:
     """The scenario's commands with their times."""
     access: Access
     """Initial permissions."""
+    node_names: NodeNames
+    person_names: PersonNames
+    """For those who show the run. The engine reads neither."""
+    locations: Mapping[int, str]
+    """The cities or regions that have been chosen for nodes."""
     rules_version: int = RULES_VERSION
     """The version of the rules."""
     codes: Mapping[Address, bytes] = field(default_factory=dict)
@@ -132,6 +138,7 @@ class World(WorldBase):
             skips_sender=version >= 5,
             forgets_lag=version >= 5,
             follows_sent=version >= 7,
+            locations=setup.locations,
         )
         ledger = Ledger(setup.ledger, setup.allocations, setup.codes)
         consensus = replace(setup.build_consensus(), rules_version=version)

@@ -21,11 +21,11 @@ from app.course.subjects.flows import cast
 from app.course.syllabus import Unit, find_exam_after, read_short_path, read_units
 from app.course.wording import Reader
 from app.figures.model import Figure
-from app.run.address_holders import get_person_name
 from app.run.saves.starting import read_shipped_scenario
 from app.run.sharing import write_line
 from app.web.scene import build_geography, build_scene
 from chain.economy.traffic import build_signers
+from chain.names import FIRST_NAMES
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import Partition
 from chain.simulation.simulation import Simulation
@@ -105,7 +105,7 @@ def build_opening() -> dict[str, Any]:
     run.submit(Partition(where="europe", duration=f"{CUT_S}s"))
     run.run_until(TimeUs(END_S * SECOND))
     payment = run.world.transactions.records[spreading.index]
-    names = {signer.address: get_person_name(rank) for rank, signer in enumerate(build_signers(SEED, scenario.traffic))}
+    names = {signer.address: FIRST_NAMES[rank] for rank, signer in enumerate(build_signers(SEED, scenario.traffic))}
     payer = names[payment.signed.sender]
     payee = names[spreading.signed.transaction.action.recipient]
     opening = build_scene(quiet.world, cut_us, spreading)

@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 from msgspec.structs import replace
 
-from app.base.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
+from app.base.formatting import MOMENTS, format_clock, format_coins, name_simulated, parse_moment, plural, read_amount
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import FILE_MODE
 from app.cli.base import encoding_option, json_option, print_result, print_text
@@ -169,9 +169,10 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
     """Show the balance of ACCOUNT [default: all] at the end of a saved run. Needs no password."""
     wallets = open_wallets()
     accounts = wallets.keystore.get_accounts() if account is None else [find_account(wallets.keystore, account)]
-    world = run.open(wallets).world
-    view = world.view(run.node)
-    head = get_node_head(world, run.node, world.now_us)
+    payments = run.open(wallets)
+    world = payments.world
+    view = world.view(payments.node)
+    head = get_node_head(world, payments.node, world.now_us)
     state = view.get_account_state(head)
     mempool = view.compute_mempool(head)
     waiting = Counter(signed.sender for signed in mempool.pending)
@@ -308,8 +309,9 @@ def _wait_for(payments: Payments, text: str) -> None:
         run_to(simulation, at_us)
     while height is not None and (reached := get_node_head(simulation.world, node, simulation.now_us).height) < height:
         if simulation.now_us >= start_us + MAX_WAIT_US:
-            allowed = f"a height reached within a day; n{node:02d} is at {reached}"
-            sentence = f"Block {height} was not reached within a day. Node n{node:02d} is at block {reached}."
+            name = name_simulated(simulation.world, node)
+            allowed = f"a height reached within a day; {name} is at {reached}"
+            sentence = f"Block {height} was not reached within a day. Node {name} is at block {reached}."
             raise InvalidInput("moment", text, allowed, sentence=sentence)
         simulation.run_until(TimeUs(simulation.now_us + SECOND))
     payments.session.go_live()

@@ -14,6 +14,7 @@ from app.base.storage.errors import ExistingFile, StorageBusy, StorageError
 from app.base.storage.save_names import LAST
 from app.base.storage.saves import get_other_tables, open_save_file
 from app.cli.base import note, open_saves, print_result, saves_option
+from app.cli.node_option import NodeRange
 from app.cli.run import check_is_free, reopen
 from app.cli.scenario_options import protocol_file_option
 from app.cli.sources import check_new_name, is_path, open_saves_for, read_save, run_to
@@ -29,16 +30,15 @@ from app.run.session import Session
 from app.run.sharing import is_line
 from app.run.snapshots.run_cache import cache_run
 from app.run.tag import read_tag
+from app.run.typed_nodes import find_node
 from app.views.wallet.payments import Payments
 from app.views.wallet.preview import build_naming_holders
 from app.views.wallet.wallet import Wallets
-from chain.errors import InvalidInput
 from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction
 from chain.replay import read
 from chain.units import Address, TimeUs, parse_span
 from chain.wallet.address import encode_address, is_address
-from chain.wording import describe_unknown_node
 
 WAIT_S = 600
 """Time to wait for another command that is changing the same save, which may have a long run to replay."""
@@ -48,7 +48,7 @@ class SavedRun(NamedTuple):
     """The options ``--run``, ``--node``, ``--for`` and ``--save``."""
 
     name: str
-    node: int
+    node: int | str
     span: str
     new_name: str | None
 
@@ -67,12 +67,10 @@ class SavedRun(NamedTuple):
         """
         replay = reopen(self.name)
         simulation = replay.simulation
-        count = simulation.world.node_count
-        if self.node >= count:
-            raise InvalidInput("node", self.node, f"0 to {count - 1}", sentence=describe_unknown_node(self.node, count))
+        node = find_node(simulation.world, self.node)
         session = Session(simulation, cursor_us=simulation.now_us, bookmarks=Bookmarks(replay.document.bookmarks))
         self._note_later_work()
-        return Payments(session, wallets, self.node)
+        return Payments(session, wallets, node)
 
     def _note_later_work(self) -> None:
         """On screen, a run keeps the name of its save while it goes on, so the user may expect its later payments."""
@@ -177,23 +175,17 @@ def find_payee(wallets: Wallets, open_run: Callable[[], Payments], text: str) ->
     return wallets.find_address(text, find_in_run)
 
 
-class NodeType(click.IntRange):
-    """A node by its number or its name: ``3`` or ``n03``."""
-
-    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
-        number: Any = str(value).removeprefix("n")
-        return super().convert(number, param, ctx)
-
-
 def run_options(function: Callable[..., Any]) -> Callable[..., Any]:
     """Add ``--run``, ``--node`` and ``--saves`` to a command, and pass it a SavedRun as ``run``."""
 
     @click.option("--run", "save", required=True, metavar="SAVE", help="Saved run: a name or the path of a .json file.")
-    @click.option("--node", type=NodeType(min=0), default=0, show_default=True, help="Node to query.")
+    @click.option("--node", type=NodeRange(min=0), default=0, show_default=True, help="Node to query.")
     @protocol_file_option
     @saves_option
     @functools.wraps(function)
-    def wrapper(*args: Any, save: str, node: int, span: str = "0s", save_as: str | None = None, **options: Any) -> Any:
+    def wrapper(
+        *args: Any, save: str, node: int | str, span: str = "0s", save_as: str | None = None, **options: Any
+    ) -> Any:
         return function(*args, run=SavedRun(save, node, span, save_as), **options)
 
     return wrapper

@@ -12,7 +12,6 @@ from typing import Final, NamedTuple
 
 from app.run.actions.backups import draw_backup, restore_key
 from app.run.actions.roles import list_roles
-from app.run.address_holders import get_person_name
 from chain.crypto.signatures import PUBLIC_KEY_BYTES, SEED_BYTES, get_public_key, sign
 from chain.errors import InvalidInput
 from chain.ledger.multisig import Policy, build_policy, get_address
@@ -66,7 +65,7 @@ def find_lesson_account(world: World, name: str) -> LessonAccount | None:
         return LessonAccount(build_policy(2, tuple(person.public_key for person in people[-3:])), keys)
     if name == LEARNER and people:
         return build_personal_account(people[-1])
-    matches = (person for rank, person in enumerate(people) if get_person_name(rank) == name)
+    matches = (person for rank, person in enumerate(people) if world.setup.person_names.get(rank) == name)
     return next(map(build_personal_account, matches), None)
 
 

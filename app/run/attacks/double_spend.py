@@ -7,7 +7,6 @@ from typing import Final
 from msgspec.structs import replace
 
 from app.base.formatting import format_amount, plural
-from app.run.address_holders import get_person_name
 from app.run.attacks.base import Attack, AttackStatus, choose_strongest, give_share, list_able
 from app.run.attacks.casting import AMOUNT, cast_theft
 from app.run.attacks.purchase import OPEN, ROBBED, Purchase, PurchasePhase, find_purchase
@@ -123,8 +122,8 @@ def name_parties(world: World, command: c.DoubleSpend) -> dict[str, str]:
             "Victim": "The shop",
             "victim": "the shop",
         }
-    thief = get_person_name(command.node)
-    victim = "your shop" if command.account else get_person_name(command.victim)
+    thief = world.setup.person_names.get(command.node)
+    victim = "your shop" if command.account else world.setup.person_names.get(command.victim)
     return {
         "Thief": thief,
         "thief": thief,

@@ -5,8 +5,9 @@ from typing import Final
 
 from app.base.formatting import plural
 from app.run.protocols.presentation import find_presentation
+from chain.consensus.registry import ONE_VOTE_EACH
 from chain.network.topology import find_parts
-from chain.scenario import Scenario
+from chain.scenario import Scenario, compute_hash_rates, compute_stakes, get_consensus_parameters, read_names
 from chain.simulation.commands import ClockSkew, Command
 from chain.simulation.fault_base import read_span
 from chain.simulation.world import World
@@ -31,7 +32,7 @@ def list_caveats(runs: Iterable[Scenario], until_us: int) -> list[str]:
     notes = []
     for run in runs:
         notes += _describe_repeated_accounts(run)
-        notes.append(_describe_disconnection(run))
+        notes.append(describe_network(run, run.seed))
         notes.append(_describe_late_events(run, until_us))
     return [note for note in dict.fromkeys(notes) if note]
 
@@ -59,6 +60,36 @@ def _describe_repeated_accounts(scenario: Scenario) -> list[str]:
     ]
 
 
+def describe_network(scenario: Scenario, seed: int) -> str:
+    """Return what keeps a scenario's nodes from working together at first; empty if nothing does."""
+    return " ".join(filter(None, [_describe_disconnection(scenario), _describe_late_nodes(scenario, seed)]))
+
+
+def compute_weights(scenario: Scenario, seed: int) -> list[int]:
+    """Return what the scenario's protocol counts of each node: its hash rate, its stake or its one vote."""
+    parameters = get_consensus_parameters(scenario)
+    if is_mined(parameters):
+        return [*compute_hash_rates(scenario, seed).values()]
+    stakes = compute_stakes(scenario)
+    return [int(stake > 0) for stake in stakes] if parameters.protocol in ONE_VOTE_EACH else [*stakes]
+
+
+def is_mined(parameters: object) -> bool:
+    """Return whether these are the parameters of a protocol with hash rates."""
+    return hasattr(parameters, "joules_per_terahash")
+
+
+def _describe_late_nodes(scenario: Scenario, seed: int) -> str:
+    late = [entry.index for entry in scenario.node if entry.joins]
+    if not late:
+        return ""
+    weights = compute_weights(scenario, seed)
+    share = sum(weights[node] for node in late) / max(1, sum(weights))
+    if 3 * share < 1:
+        return ""
+    return f"Late nodes count with {100 * share:.0f} % from the start, so the chain may slow or halt until they join."
+
+
 def _describe_disconnection(scenario: Scenario) -> str:
     """Return which nodes an explicit topology leaves apart from its largest part; empty if it is connected."""
     network = scenario.network
@@ -68,9 +99,10 @@ def _describe_disconnection(scenario: Scenario) -> str:
     if not others:
         return ""
     apart = sorted(node for part in others for node in part)
-    names = ", ".join(f"n{node:02d}" for node in apart[:MAX_NAMED_NODES])
+    name = read_names(scenario)[0].get
+    names = ", ".join(map(name, apart[:MAX_NAMED_NODES]))
     if unnamed := apart[MAX_NAMED_NODES:]:
         names += f" and {plural(len(unnamed), 'other node')}"
     hint = " Nodes are numbered from 0." if [0] in others else ""
-    lack = f"there is no path from n{min(largest):02d} to {names}"
+    lack = f"there is no path from {name(min(largest))} to {names}"
     return f"network.edges splits the network into {len(others) + 1} parts: {lack}.{hint}"

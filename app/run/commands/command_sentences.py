@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 from app.run.faults.fault_words import is_link
 from chain.network.placement import BRIDGE
 from chain.simulation import commands as c
+from chain.simulation.planned_payment import Pay
 
 
 class Sentences(NamedTuple):
@@ -48,6 +49,9 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "{who} asked the faucet for {coins}",
         "The faucet was asked to pay {account} {coins}",
         "Ask the faucet for {coins}",
+    ),
+    Pay: Sentences(
+        "{payer} paid {account} {coins}", "{payer} paid {account} {coins}", "{payer} pays {account} {coins}"
     ),
     c.TakeNode: Sentences("{name} now runs {number}", "{name} now runs {number}", "Give {number} to {name}"),
     c.LeaveNode: Sentences("Nobody runs {number} any more", "Nobody runs {number} any more", "Release {number}"),

@@ -9,7 +9,15 @@ from typing import Final
 
 import msgspec
 
-from app.base.formatting import format_coins, format_hashes, format_span, join_names, plural, to_sentence
+from app.base.formatting import (
+    format_coins,
+    format_hashes,
+    format_span,
+    join_names,
+    name_simulated,
+    plural,
+    to_sentence,
+)
 from app.run.address_holders import Holders
 from app.run.blocks.movements import read_transfer
 from app.run.commands.caveats import describe_simplification
@@ -35,6 +43,7 @@ from chain.network.placement import BRIDGE, HALVES
 from chain.simulation import commands as c
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.fault_base import read_span
+from chain.simulation.planned_payment import Pay, read_planned
 from chain.simulation.world import World
 from chain.units import Address, Hash, NodeId, TimeUs
 from chain.wallet.address import ADDRESS_BYTES
@@ -232,7 +241,7 @@ def _list_values(world: World, command: c.Command, name: NameNode) -> dict[str, 
     for key in fields.keys() & {"senders", "receivers"}:
         values[key] = "all nodes" if len(fields[key]) == world.node_count else join_names([*map(name, fields[key])])
     if "node" in fields:
-        values["number"] = f"n{fields['node']:02d}"
+        values["number"] = name_simulated(world, fields["node"])
     if "amount" in fields:
         values["coins"] = format_coins(fields["amount"], world.setup.ledger)
     address = fields.get("address", fields.get("account"))
@@ -251,6 +260,14 @@ def _list_values(world: World, command: c.Command, name: NameNode) -> dict[str, 
 def _format_quantity(world: World, command: c.Command) -> dict[str, object]:
     """Return the placeholder that is particular to a kind of command, if it has one."""
     match command:
+        case Pay(payer=payer):
+            transfer = read_planned(world, command)
+            holders = Holders(world)
+            return {
+                "payer": holders.describe(get_people(world)[payer].address),
+                "account": holders.describe(transfer.recipient),
+                "coins": format_coins(transfer.amount, world.setup.ledger),
+            }
         case c.MineBlock(node):
             return {"mine": "mine" if world.consensus.find(HashingAgent, NodeId(node)) else "propose"}
         case c.SetLag(extra_us=span_us) | c.SetLinkLag(extra_us=span_us):

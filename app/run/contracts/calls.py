@@ -7,7 +7,7 @@ The state may still change before the call is included in a block.
 from collections.abc import Sequence
 from typing import Any, Final, NamedTuple
 
-from app.base.formatting import format_coins, format_count
+from app.base.formatting import format_coins, format_count, name_simulated
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.run.address_holders import Holders
@@ -202,7 +202,7 @@ def try_action(
     limit = ledger.gas_limit
     target, data = (None, action.code) if isinstance(action, Create) else (action.contract, action.data)
     if target is not None and not host.get_code(target):
-        problem = f"your wallet's node, n{node:02d}, has no contract at this address"
+        problem = f"your wallet's node, {name_simulated(simulation.world, node)}, has no contract at this address"
         return DryRun(
             gas_limit=limit,
             result=None,

@@ -18,7 +18,7 @@ from typing import Final, NamedTuple
 from weakref import ref
 
 from app.base.text import clean, truncate
-from app.run.address_holders import ZERO_NAME, Holders, fold_name, write_address
+from app.run.address_holders import ZERO_NAME, Holders, write_address
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
 from app.run.cache import per_world
@@ -29,6 +29,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.contracts.artifact import Artifact
 from chain.errors import ChainroomError, InvalidInput, describe_error
 from chain.ledger.actions import Create
+from chain.names import fold_name
 from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
 from chain.units import Address, TimeUs

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Final, NamedTuple
 
-from app.base.formatting import FULL_CELLS, join_names, name_node, to_sentence
+from app.base.formatting import FULL_CELLS, insert_names, join_names, name_node, to_sentence
 from app.run.advice import explain_mistake
 from app.run.faults.side_words import describe_sides
 from app.run.faults.sides import foresee_sides
@@ -104,7 +104,7 @@ def preview_fault(world: World, fault: Fault) -> str:
     try:
         fault.find_target(world)
         if refusal := fault.find_refusal(world):
-            return to_sentence(refusal)
+            return to_sentence(insert_names(world, refusal))
         if isinstance(fault, Traffic) and fault.per_s:
             return f"{to_sentence(fault.describe())} {SKIPPING} {describe_spare_room(world)}".rstrip()
         sides = foresee_sides(world, fault)

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from app.base.formatting import join_names, name_node
+from app.base.formatting import insert_names, join_names, name_node
 from app.run.faults.byzantine import list_dishonest
 from app.run.faults.syntax import list_endings, write_fault
 from app.run.session import Session
@@ -122,5 +122,5 @@ def describe_remains(world: World) -> str:
         sentences.append(f"The dishonest behaviour of {name(dishonest)} continues.")
     faults = (command for command in world.history.commands.values() if isinstance(command, c.Fault))
     lasting = (fault for fault in faults if not isinstance(fault, c.PassingFault))
-    sentences += [f"The rule change “{write_fault(fault)}” can't be healed." for fault in lasting]
+    sentences += [f"The rule change “{insert_names(world, write_fault(fault))}” can't be healed." for fault in lasting]
     return " ".join(dict.fromkeys(sentences))

@@ -148,7 +148,7 @@ def format_present(turnout: Turnout) -> str:
 
 def compute_percent(turnout: Turnout, amount: int) -> int:
     """Return a share of the holdings. With a quorum, it is rounded down, so that too little never reads as enough."""
-    percent = 100 * amount // turnout.total
+    percent = int(round(100 * amount / turnout.total, 6))  # a node's share is only exact to a unit of stake
     if turnout.needed == 1 and percent < 99:  # the shares of two sides should add up
         return round(100 * amount / turnout.total)
     return percent

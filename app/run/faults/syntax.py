@@ -12,10 +12,12 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec import inspect
 
+from app.run.typed_nodes import write_ids
 from chain.consensus.mining import HashingAgent
 from chain.errors import InvalidInput
+from chain.names import NodeNames
 from chain.network.placement import BRIDGE, SLUGS
-from chain.scenario import EventParameters, Scenario, check_scenario
+from chain.scenario import EventParameters, Scenario, check_scenario, read_names
 from chain.simulation import commands as c
 from chain.simulation.fault_base import find_active, get_parameters
 from chain.simulation.faults import check_fault, get_name
@@ -32,9 +34,10 @@ _ALLOWED: Final = f"{', '.join(c.FAULTS)}, then where, how much and how long, as
 _HOW_TO_END: Final = "To end a fault, give it a duration, as in 'partition europe for 2m'."
 
 
-def parse_fault(text: str) -> c.AnyFault:
-    """Parse a fault. Raises InvalidInput."""
-    head, _, duration = f" {text.lower()} ".partition(" for ")
+def parse_fault(text: str, names: NodeNames | None = None) -> c.AnyFault:
+    """Parse a fault. Any ``names`` of nodes in it become IDs. Raises InvalidInput."""
+    resolved = text if names is None else write_ids(text, names)
+    head, _, duration = f" {resolved.lower()} ".partition(" for ")
     name, *words = head.split() or [""]
     if name not in c.FAULTS:
         advice = _HOW_TO_END if name == "heal" else offer_choices(name, [*c.FAULTS])
@@ -240,13 +243,14 @@ def list_endings(world: World, *, only_thieves: bool = False) -> list[c.Command]
 
 def add_faults(scenario: Scenario, texts: Iterable[str]) -> Scenario:
     """Add faults such as ``5m partition europe for 2m`` to a scenario. Raises InvalidInput, InvalidScenario."""
+    names, _ = read_names(scenario)
     events = []
     for text in texts:
         at, _, words = text.strip().partition(" ")
         if at.lower() in c.FAULTS:  # the time is missing, but that need not be the only mistake
-            parse_fault(text)
+            parse_fault(text, names)
             raise InvalidInput("span", at, TYPED_SPANS, sentence="Begin with the time at which the fault happens.")
-        events.append(EventParameters(Span(parse_span(at)), parse_fault(words)))
+        events.append(EventParameters(Span(parse_span(at)), parse_fault(words, names)))
     scenario = msgspec.structs.replace(scenario, event=(*scenario.event, *events))
     check_scenario(scenario)
     return scenario

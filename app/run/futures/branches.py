@@ -9,7 +9,9 @@ from app.run.commands.command_words import describe_recorded
 from app.run.names import name_run
 from app.run.session import Session
 from chain.simulation.history import SHORT_DIGEST_BYTES
-from chain.simulation.report import compute_report
+from chain.simulation.joining import Joining
+from chain.simulation.report import compute_blocks, compute_report
+from chain.simulation.world import World
 from chain.units import TimeUs
 
 LABELS = {
@@ -74,13 +76,16 @@ def compare(futures: tuple[Session, Session]) -> list[tuple[str, ...]]:
 
 
 def _measure(future: Session) -> dict[str, Any]:
-    """Return the values of a run's report. The blocks of a branch that may still win don't count as stale."""
-    report = _flatten(compute_report(future.simulation))
     world = future.simulation.world
+    return _flatten(compute_report(future.simulation)) | {"blocks.stale": count_stale(world)}
+
+
+def count_stale(world: World) -> int:
+    """Return the stale blocks of a run's report, without those of a branch that may still win."""
     chain = KnownChain(world, world.now_us)
     statuses = [chain.get_status(world.tree.records[index]) for index in chain.contending]
-    report["blocks.stale"] -= statuses.count("undecided")
-    return report
+    stale: int = compute_blocks(world, Joining(world).list_chain())["stale"]
+    return stale - statuses.count("undecided")
 
 
 def _flatten(report: dict[str, Any], prefix: str = "") -> dict[str, Any]:

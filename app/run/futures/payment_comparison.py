@@ -1,4 +1,4 @@
-"""What became of the user's payments in two runs that were given the same commands.
+"""What became of the user's payments in two runs that were given the same commands, and what each has cost.
 
 The payments are followed in copies of the runs. Runs are deterministic, so that is what will happen unless the user
 does something else.
@@ -13,15 +13,20 @@ from typing import Final, Literal, NamedTuple
 from app.base.formatting import format_span
 from app.run.blocks.heads import get_node_head
 from app.run.faults.sides import list_sides
+from app.run.futures.branches import count_stale
 from app.run.futures.switching import PATIENCE_BLOCKS, advance, get_patience_us
 from app.run.payments.transaction_view import Move, State, TransactionView, TransactionViews
 from app.run.payments.transaction_words import describe_reason
+from chain.encoding import encode
 from chain.ledger.actions import Action, Transfer
 from chain.ledger.transaction import decode_transaction
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation import commands as c
 from chain.simulation.facts import is_included, is_never_final
 from chain.simulation.fault_kinds import HEAD_START_US
+from chain.simulation.joining import Joining
+from chain.simulation.planned_payment import Pay, read_planned
+from chain.simulation.report import compute_reorgs, compute_transactions
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import HOUR, NEVER, Address, Hash, NodeId, TimeUs, parse_span
@@ -35,8 +40,8 @@ HORIZON_US: Final = HOUR
 REPAIRS: Final = (c.Heal, c.StartNode, c.ReconnectNode, c.OpenLink, c.SetLag, c.SetLinkLag, c.TurnByzantine)
 """The commands with which a scenario can end a fault."""
 PaymentKey = tuple[bytes, int, int]
-"""What identifies a payment in both runs: sender and nonce, or for the faucet recipient and amount, and how many
-such payments came before it. The hash would not, because the fees may differ."""
+"""What identifies a payment in both runs: sender with action and nonce, or for the faucet recipient and amount, and
+how many such payments came before it. The hash would not, because the fees may differ."""
 Stage = Literal["waiting", "in a block", "undone", "in a block again", "final", "dropped"]
 
 
@@ -78,6 +83,16 @@ class PaymentCourse(NamedTuple):
         return any(turn.stage == "undone" for turn in self.turns)
 
 
+class Cost(NamedTuple):
+    """What a setup has cost the whole network."""
+
+    at_us: int = 0
+    """The same for all compared runs: the present of the one that is furthest."""
+    stale_blocks: int = 0
+    reorgs: int = 0
+    waiting_payments: int = 0
+
+
 class RunCourse(NamedTuple):
     """A run and the user's payments in it."""
 
@@ -85,6 +100,7 @@ class RunCourse(NamedTuple):
     ahead: Simulation
     """A copy that has run on to the end of the forecast, which is the same for all compared runs."""
     payments: dict[PaymentKey, PaymentCourse]
+    cost: Cost = Cost()
 
     @property
     def is_cut_short(self) -> bool:
@@ -99,6 +115,7 @@ def compare_runs(*runs: Simulation, selected: Hash | None = None) -> Generator[s
     """
     courses = list[RunCourse]()
     kept = set[PaymentKey]()
+    latest_us = max(run.now_us for run in runs)
     for run in runs:
         ahead = run.copy()
         ahead.feed([])  # the rest of a recording would reach only one of the runs
@@ -106,7 +123,9 @@ def compare_runs(*runs: Simulation, selected: Hash | None = None) -> Generator[s
         kept.update(key for key, payment in sent if payment.id == selected)
         latest = dict(sent[-2 * MAX_PAYMENTS :])  # the other run may have fewer
         payments = {key: payment for key, payment in sent if key in latest or key in kept}
-        courses.append(RunCourse(run.now_us, ahead, payments))
+        for _ in advance(ahead, latest_us):
+            yield f"Catching up … {format_span(latest_us - ahead.now_us)} to go"
+        courses.append(RunCourse(run.now_us, ahead, payments, _measure_cost(ahead.world)))
         yield None
     yield from _run_ahead(courses)
     for course in courses:
@@ -121,6 +140,11 @@ def compare_runs(*runs: Simulation, selected: Hash | None = None) -> Generator[s
                 is_one_sided=_is_one_sided(world, record),
             )
     return courses
+
+
+def _measure_cost(world: World) -> Cost:
+    waiting = compute_transactions(world, Joining(world).get_head())["pending"]
+    return Cost(world.now_us, count_stale(world), compute_reorgs(world)["count"], waiting)
 
 
 def _run_ahead(courses: list[RunCourse]) -> Iterator[str | None]:
@@ -187,7 +211,10 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
         elif isinstance(command, c.SubmitTransaction):
             signed = decode_transaction(command.transaction)
             action = signed.transaction.action
-            name = signed.sender, signed.transaction.nonce
+            name = signed.sender + encode(action), signed.transaction.nonce
+        elif isinstance(command, Pay):
+            action = read_planned(world, command)
+            name = encode(action), command.payer
         else:
             continue
         event = world.history.records[index + 1]

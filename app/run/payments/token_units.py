@@ -11,9 +11,10 @@ from functools import lru_cache
 from itertools import count, product
 from typing import Final
 
-from app.run.address_holders import fold_name, write_address
+from app.run.address_holders import write_address
 from app.run.payments.tokens import Token
 from chain.ledger.parameters import LedgerParameters
+from chain.names import fold_name
 from chain.units import COIN_SYMBOL, Address
 
 TAG: Final = "@"

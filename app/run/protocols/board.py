@@ -12,7 +12,7 @@ from itertools import islice
 from typing import Any, Final, NamedTuple
 
 from app.base.entities import Entity
-from app.base.formatting import FULL_CELLS, format_span, name_node, shorten_hash
+from app.base.formatting import FULL_CELLS, format_span, measure_names, name_node, name_simulated, shorten_hash
 from app.base.glyphs import get_bar
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Tone
 from app.run.blocks.credits import find_maker
@@ -71,9 +71,9 @@ class _Rows[T](LazyList[T]):
     __hash__ = None
 
 
-def _name_row(node: int) -> str:
+def _name_row(world: World, node: int) -> str:
     """A row counts all that a node does by itself, so it doesn't bear the name of a student who runs it."""
-    return f"n{node:02d}"
+    return name_simulated(world, node)
 
 
 class Board:
@@ -256,21 +256,21 @@ class Board:
     def get_member_cells(self, index: int) -> tuple[Cell, ...]:
         """Return a member's row."""
         member = self.members[index]
-        name = Cell(_name_row(self.member_nodes[index]), "strong")
+        name = Cell(_name_row(self.world, self.member_nodes[index]), "strong")
         return name, Cell(member.state, member.tone), *map(_build_cell, member.cells.values())
 
     def explain_member(self, index: int) -> Explanation:
         """Return an explanation of a member, with its cells and further numbers."""
         member = self.members[index]
         named = [(title, _build_cell(value).text) for title, value in member.cells.items()]
-        title = f"{_name_row(self.member_nodes[index])} {member.state}"
+        title = f"{_name_row(self.world, self.member_nodes[index])} {member.state}"
         return self.explain("members", title, (*named, *member.numbers))
 
     def measure_columns(self, visible: slice) -> tuple[Column, ...]:
         """Return the member columns, sized to the visible rows. The state column takes the remaining width."""
         members = self.members[visible]
         columns = [
-            Column("node", max(4, len(_name_row(self.world.node_count - 1)))),
+            Column("node", max(4, len(f"n{self.world.node_count - 1}"), measure_names(self.world))),
             Column("state", 10, is_flexible=True, kind="sentence"),
         ]
         for title in members[0].cells if members else ():
@@ -298,7 +298,7 @@ class Board:
 
         def build_row(index: int) -> GridRow:
             name = names[index]
-            label = _name_row(name) if isinstance(name, int) else name
+            label = _name_row(self.world, name) if isinstance(name, int) else name
             return GridRow(("▸" if name == current else " ") + label, tuple(build_cells(name)), name == current)
 
         rows = _Rows(len(names), build_row)

@@ -16,6 +16,7 @@ from typing import Final, NamedTuple
 from msgspec.json import encode
 
 from app.base.storage.saves import SaveDocument
+from app.run.differences import NOT_OF_SETUP
 from app.run.tag import RunTag
 from chain.simulation.history import SHORT_DIGEST_BYTES
 
@@ -36,8 +37,17 @@ class Future:
         return str(self.document["digests"]["short"])
 
     @cached_property
-    def protocol(self) -> str:
-        return str(self.document["scenario"].get("consensus", {}).get("protocol"))
+    def setup(self) -> dict[tuple[str, str], bytes]:
+        """The values of its scenario by table and key. The protocol's count as one, since it has only those set."""
+        values: dict[tuple[str, str], bytes] = {}
+        for name, table in self.document["scenario"].items():
+            parts = table if isinstance(table, dict) and name not in ("consensus", "public") else {"": table}
+            values |= {(name, key): encode(part, order="sorted") for key, part in parts.items()}
+        return {key: value for key, value in values.items() if key[0] not in NOT_OF_SETUP}
+
+    def has_setup_of(self, other: Future) -> bool:
+        """Return whether two runs can have the same past. A save of an earlier release lacks the keys added since."""
+        return all(other.setup.get(key, value) == value for key, value in self.setup.items())
 
     @cached_property
     def commands(self) -> list[_Command]:
@@ -99,9 +109,9 @@ def _attach(family: Sequence[Future], branches: dict[int, Branch], index: int) -
     start_us = branches[index].start_us
     while (above := branches[index].drawn_from) is not None and start_us < branches[above].start_us:
         further = branches[above].drawn_from
-        if further is not None and family[further].protocol == family[above].protocol:
+        if further is not None and family[further].has_setup_of(family[above]):
             branches[index] = branches[index]._replace(drawn_from=further)
-        else:  # another protocol has recomputed the whole past, so that line is extended back instead
+        else:  # another setup has recomputed the whole past, so that line is extended back instead
             branches[above] = branches[above]._replace(start_us=start_us)
             index = above
 
@@ -152,8 +162,8 @@ def _measure_shared_digits(digests: str, others: str) -> int:
 
 
 def _get_commands(one: Future, other: Future) -> tuple[list[_Command], list[_Command]]:
-    """Return the commands of two runs for comparison. Under another protocol, payments are signed again."""
-    if one.protocol == other.protocol:
+    """Return the commands of two runs for comparison. Under another setup, payments are signed again."""
+    if one.has_setup_of(other):
         return one.commands, other.commands
     return one.command_kinds, other.command_kinds
 

@@ -102,14 +102,14 @@ class ClassRequest(NamedTuple):
     settings: Sequence[str] = ()
 
     def count_nodes(self, document: SaveDocument) -> int | None:
-        """Return how many nodes a class gets with this request, or None if the request is for another class."""
+        """Return how many places a class gets with this request, or None if the request is for another class."""
         try:
             scenario = convert_scenario(document["scenario"], document["rules_version"])
             wanted = apply_settings(scenario, self.settings)
         except ChainroomError:
             return None
-        nodes = wanted.network.nodes
-        if nodes < scenario.network.nodes or self.seed not in (None, document["seed"]):
+        nodes = max(wanted.network.nodes, wanted.seats)
+        if wanted.network.nodes < scenario.network.nodes or self.seed not in (None, document["seed"]):
             return None
         if _resize(wanted, scenario) != scenario:
             return None
@@ -123,8 +123,8 @@ class ClassRequest(NamedTuple):
 
 
 def _resize(scenario: Scenario, other: Scenario) -> Scenario:
-    """Return a scenario with the number of nodes of another one, to compare the two."""
-    return replace(scenario, network=replace(scenario.network, nodes=other.network.nodes))
+    """Return a scenario with the numbers of nodes and seats of another one, to compare the two."""
+    return replace(scenario, network=replace(scenario.network, nodes=other.network.nodes), seats=other.seats)
 
 
 def _list_requested(records: Sequence[ClassRecord], wanted: str) -> list[ClassRecord]:
@@ -140,11 +140,21 @@ def _list_requested(records: Sequence[ClassRecord], wanted: str) -> list[ClassRe
     return found[:1]
 
 
+def is_designed(scenario: Scenario) -> bool:
+    """Return whether a scenario's author has laid out its network, which more nodes would redraw.
+
+    A lesson decides that by its steps.
+    """
+    has_own_nodes = not all(entry.is_only_rate for entry in scenario.node)
+    return scenario.kind != "lesson" and (has_own_nodes or scenario.network.topology == "explicit")
+
+
 def size_for_class(scenario: Scenario, settings: Sequence[str]) -> Scenario:
-    """Return a scenario with enough nodes for a class, unless their number was set."""
-    if scenario.network.nodes < CLASS_NODES and "network.nodes" not in "".join(settings):
+    """Return a scenario with enough nodes or seats for a class, unless their number was set."""
+    key = "seats" if is_designed(scenario) else "network.nodes"
+    if max(scenario.network.nodes, scenario.seats) < CLASS_NODES and key not in "".join(settings):
         with suppress(InvalidScenario):  # it may define a fixed set of nodes
-            return apply_settings(scenario, [f"network.nodes={CLASS_NODES}"])
+            return apply_settings(scenario, [f"{key}={CLASS_NODES}"])
     return scenario
 
 
@@ -177,11 +187,12 @@ def grow(session: Session, count: int) -> Session:
 def prepare_growth(session: Session, count: int, *, adds_seats: bool = False) -> Callable[[], Session]:
     """Return a function for any thread that builds a copy of a run with room for more people, and all its commands.
 
-    The copy has more nodes, or with ``adds_seats`` more seats, as has a run with seats. Raises InvalidScenario.
+    The copy has more nodes, or with ``adds_seats`` more seats, as has a run with seats or a designed network.
+    Raises InvalidScenario.
     """
     run = session.simulation
     assert isinstance(run.scenario, Scenario)
-    key = "seats" if adds_seats or run.world.setup.seats else "network.nodes"
+    key = "seats" if adds_seats or run.world.setup.seats or is_designed(run.scenario) else "network.nodes"
     copy = build(apply_settings(run.scenario, [f"{key}={count}"]), run.seed, rules_version=run.rules_version)
     repeat: Callable[[], list[Bookmark]] = partial(_repeat_exactly, copy, [*run.log], run.now_us)
     if key != "seats":

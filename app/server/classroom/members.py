@@ -1,7 +1,8 @@
 """Joining and leaving a class: who may take which seat, with which token and first coins.
 
 Codes and tickets are derived from the server's secret, the class's salt and the student. In a lesson that the class
-only votes on, most numbers are seats without a node of their own (``World.get_used_node``).
+only votes on, and in a network that a scenario has laid out, most numbers are seats without a node of their own
+(``World.get_used_node``).
 """
 
 import hmac
@@ -9,6 +10,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -33,7 +35,7 @@ from app.server.join_codes import UNKNOWN_MACHINE, JoinCodes, Machine
 from chain.adversary.selfish_mining import Selfish
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import CommandRefused, InvalidTransaction
-from chain.simulation.commands import LeaveNode, RequestCoins, TakeNode, TurnByzantine
+from chain.simulation.commands import LeaveNode, RequestCoins, StopNode, TakeNode, TurnByzantine
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.world import World
 from chain.units import COIN, Address, NodeId
@@ -59,6 +61,23 @@ def _find_informed(world: World, node: int) -> int:
     newest = world.get_canonical(world.now_us)
     is_online = newest.height > 0 and world.network.links.is_online(newest.origin, world.now_us)
     return newest.origin if is_online else world.get_used_node(node)
+
+
+def _is_running(world: World, node: int) -> bool:
+    """Return whether a node is on and stays on. A class waits at 0 s, before the nodes that join late are stopped."""
+    is_stopping = (world.now_us, StopNode(node)) in world.setup.events
+    return world.network.links.is_online(node, world.now_us) and not is_stopping
+
+
+def _rank_seat(world: World, seat: int) -> tuple[bool | int, ...]:
+    """Return a key by which the best place for a newcomer comes first."""
+    return (
+        not _is_running(world, world.get_used_node(seat)),
+        seat >= world.node_count and not world.setup.is_lesson,  # only a node of one's own can mine
+        seat in world.setup.node_names.names,  # the student's name replaces one of the scenario's story
+        seat < len(get_people(world)),  # people with nodes of their own attack the network
+        seat,
+    )
 
 
 def _has_been_here(session: Session, address: Address) -> bool:
@@ -198,14 +217,11 @@ class Members:
     def _find_free_node(self) -> int:
         world = self.host.world
         owners = world.tables.owners
-        simulated = len(get_people(world))  # people with nodes of their own, who attack the network, so those come last
-        running = (
-            candidate for candidate in range(world.node_count) if world.network.links.is_online(candidate, world.now_us)
-        )
+        running = (candidate for candidate in range(world.node_count) if _is_running(world, candidate))
         shared = range(world.node_count, world.seat_count)
         node: int | None = min(
             (candidate for candidate in (*running, *shared) if candidate not in owners),
-            key=lambda candidate: (candidate < simulated, candidate),
+            key=partial(_rank_seat, world),
             default=None,
         )
         if node is None:

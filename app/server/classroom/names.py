@@ -13,9 +13,9 @@ from typing import Final
 
 from app.run.address_holders import MARK
 from app.server.errors import Refusal
-from chain.characters import is_unassigned
+from chain.characters import JOINERS, is_unassigned
 from chain.errors import CommandRefused
-from chain.simulation.apply import JOINERS, NAME_LIMIT, is_name
+from chain.simulation.apply import NAME_LIMIT, is_name
 
 _DIRECTION_MARKS: Final = re.compile("[\u061c\u200e\u200f]")
 """Keyboards for right-to-left scripts insert them."""

@@ -10,7 +10,7 @@ from typing import Any, Final
 
 from app.base.storage.file_names import find_name
 from app.course.catalogue import find_names, list_titles
-from app.run.address_holders import fold_name
+from chain.names import fold_name
 from chain.schema import read_toml
 from chain.toml_statements import Statement, list_statements
 

@@ -5,7 +5,7 @@ from typing import Final
 
 from pydantic import BaseModel, Field
 
-from app.base.formatting import format_coins
+from app.base.formatting import format_coins, name_simulated
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
 from app.server.classroom.pace import check_pace
@@ -107,6 +107,11 @@ def has_game(room: Classroom) -> bool:
     return room.host.world.consensus.rules.proposes_on_demand and room.lessons.allows_mining()
 
 
+def can_mine(room: Classroom, node: int) -> bool:
+    """Return whether a student can take part in the game, which needs a node of their own."""
+    return node < room.host.world.node_count and room.share(has_game)
+
+
 def explain_closed(room: Classroom) -> str:
     """Return why taps don't count now, or an empty string."""
     if not room.host.world.consensus.rules.proposes_on_demand:
@@ -129,7 +134,7 @@ def _is_overtaken(room: Classroom, block: BlockRecord) -> bool:
 
 def _name_runner(room: Classroom, node: int) -> str:
     owner = room.host.world.tables.owners.get(node)
-    return owner.name if owner else f"The class (n{node:02d})"
+    return owner.name if owner else f"The class ({name_simulated(room.host.world, node)})"
 
 
 def _describe_winner(room: Classroom) -> WinnerModel | None:
@@ -228,8 +233,8 @@ def _find_latest_try(room: Classroom) -> Try:
 
 
 def describe_mining(room: Classroom, node: int) -> MiningModel | None:
-    """Return the race for a student's page; None if the protocol or the lesson has none."""
-    if not room.share(has_game):
+    """Return the race for a student's page; None if they can't take part in any."""
+    if not can_mine(room, node):
         return None
     shared, finds = room.share(_describe_round)
     present = room.mining.race.round

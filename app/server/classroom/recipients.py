@@ -6,10 +6,11 @@ which a classmate doesn't mean.
 
 from typing import Final
 
-from app.run.address_holders import MARK, Holder, Holders, fold_name
+from app.run.address_holders import MARK, Holder, Holders
 from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
 from chain.errors import InvalidInput
+from chain.names import fold_name
 from chain.units import Address
 from chain.wallet.address import decode_address, is_address
 

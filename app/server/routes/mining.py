@@ -12,6 +12,7 @@ from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room
 from app.server.routes.participants import check_online
 from chain.errors import CommandRefused
+from chain.simulation.commands import MineBlock
 
 mining = build_router("class")
 
@@ -31,6 +32,7 @@ async def tap(room: Room, node: Own, count: Annotated[int, Body(embed=True, ge=1
     check_online(room, node)
     if reason := explain_closed(room):
         raise CommandRefused("command/moment", reason)
+    room.check_order(MineBlock(node))
     made, has_won = await room.mining.tap(node, count)
     hashes = [found.hash[:SHOWN_DIGITS] for found in made]
     return TapsModel(hashes=hashes, has_won=has_won, mining=describe_mining(room, node))

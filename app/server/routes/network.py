@@ -87,7 +87,7 @@ async def issue_token(
 async def act(host: Run, text: FaultText) -> None:
     """Run an action of the lesson language: `partition europe for 2m`, `heal`, `attack eclipse`, `stop-node node=3`.
 
-    In a class, names of participants stand for their nodes: `partition @Ana for 1m`.
+    The names of nodes and of participants stand for those nodes: `partition @Ana for 1m`.
     """
     await perform_action(host, text)
 

@@ -26,7 +26,7 @@ from app.server.classroom.lesson_words import describe_own_lesson, list_lines
 from app.server.classroom.own_board import describe_own_board
 from app.server.classroom.pace import check_pace
 from app.server.classroom.race import Try
-from app.server.classroom.race_pages import MiningModel, describe_mining, has_game
+from app.server.classroom.race_pages import MiningModel, can_mine, describe_mining
 from app.server.classroom.recipients import Recipients
 from app.server.classroom.room import Classroom
 from app.server.classroom.scenes import StageModel, describe_stage
@@ -217,7 +217,7 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
         city=world.network.places[used].city,
         is_online=world.network.links.is_online(used, now_us),
         is_withholding=isinstance(world.consensus.agents.get(NodeId(node)), Byzantine),
-        can_find_blocks=room.share(has_game),
+        can_find_blocks=can_mine(room, node),
         commands=len(room.host.session.simulation.log),
         calls=[*room.lessons.list_calls(node)],
         step_form=None if step is None else build_form(step, people, asks_amount=not find_amount(room, step)),

@@ -216,10 +216,10 @@ def _find_trouble(room: Classroom, node: int, height: int, away_s: int | None) -
     question = room.question
     if room.members.accounts.lacks_key(room.roster.get(node)):
         return "The key is missing. Joining again with the “code to rejoin” gives a new account."
-    has_own_node = not world.setup.seats  # a lesson that stops its nodes is no trouble for those who only vote
-    if has_own_node and not world.network.links.is_online(node, room.host.now_us):
+    uses_node = not (world.setup.is_lesson and world.setup.seats)  # those who only vote need no running node
+    if uses_node and not world.network.links.is_online(world.get_used_node(node), room.host.now_us):
         return "The node is switched off."
-    if has_own_node and (behind := get_canonical(world, room.host.now_us).height - height) > 1:
+    if uses_node and (behind := get_canonical(world, room.host.now_us).height - height) > 1:
         return f"The node is {behind} blocks behind."
     if away_s is not None and away_s > AWAY_S:
         return "The page is closed."

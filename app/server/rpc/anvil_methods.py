@@ -13,6 +13,7 @@ from typing import Any, Final
 from msgspec import Raw, convert
 from msgspec.json import encode
 
+from app.run.address_holders import find_people
 from app.run.destroying import Request
 from app.run.faults.syntax import parse_fault, write_fault
 from app.run.protocols.presentation import get_presentation
@@ -52,7 +53,7 @@ async def _disturb(caller: Caller, command: Any) -> None:
 
 
 async def _begin(name: str, caller: Caller, *words: str) -> str:
-    fault = parse_fault(" ".join((name, *words)))
+    fault = parse_fault(find_people(caller.service.host.world, " ".join((name, *words))))
     await _disturb(caller, fault)
     return write_fault(fault)
 

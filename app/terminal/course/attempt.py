@@ -18,7 +18,6 @@ from app.course.runs import get_lesson_name, get_student
 from app.course.saving import save_lesson
 from app.course.sets import LessonSet, find_set
 from app.course.wording import Reader
-from app.run.address_holders import get_person_name
 from app.run.cache import per_world
 from app.run.session import SPEEDS, Session
 from app.terminal.shell.program import Program
@@ -102,7 +101,7 @@ class Attempt(LessonRun):
         people = get_people(self.world)
         if not people or self.progress.is_done or self.is_missed or not self.has_screen:
             return None
-        label = f"{get_person_name(len(people) - 1)}, in this lesson"
+        label = f"{self.world.setup.person_names.get(len(people) - 1)}, in this lesson"
         return WalletAccount(number=0, label=label, address=people[-1].address, path=None, public_key=None)
 
     def describe_position(self) -> Position:

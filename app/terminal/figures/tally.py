@@ -3,6 +3,7 @@
 from typing import Final
 
 from msgspec.structs import replace
+from rich.cells import cell_len, set_cell_size
 
 from app.base.text import cut, fit
 from app.figures.model import Drag, Pick, State
@@ -105,7 +106,7 @@ def _paint_piles(sheet: Sheet, figure: TallyFigure, piles: Piles) -> None:
 
 
 def _draw_members(sheet: Sheet, members: tuple[Member, ...], top: int) -> None:
-    widest = max(MEMBER_COLUMNS, *(len(member.label) + 2 for member in members))
+    widest = max(MEMBER_COLUMNS, *(cell_len(member.label) + 2 for member in members))
     width = max(3, min(widest, sheet.width // len(members)))
     are_equal = all(member.amount == 1 for member in members)
     for index, member in enumerate(members):
@@ -183,11 +184,11 @@ def _draw_segment(sheet: Sheet, segment: Segment, area: tuple[int, int, int, int
     first = (rows - len(words)) // 2
     for row in range(rows):
         word = words[row - first] if 0 <= row - first < len(words) else ""
-        text = f"▏{word if len(word) < width else ''}"
+        text = f"▏{word if cell_len(word) < width else ''}"
         if segment.state in FILLINGS:
             text = f"{text} " if word else text
-            text = text.ljust(width, FILLINGS[segment.state])
-        sheet.put(left, top + row, text.ljust(width)[:width], pen, part_id)
+            text += FILLINGS[segment.state] * (width - cell_len(text))
+        sheet.put(left, top + row, set_cell_size(text, width), pen, part_id)
 
 
 def _draw_line(sheet: Sheet, figure: TallyFigure, width: int, rows: range) -> None:

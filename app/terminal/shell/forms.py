@@ -323,7 +323,7 @@ class Form(VerticalScroll, can_focus=False):
                 elif not self._check(secret):
                     break
                 before = typed
-        elif isinstance(field, Field) and str(field.control.value):
+        elif isinstance(field, Field) and (str(field.control.value) or field.is_optional):
             self._check(field)
         else:
             self.show_message("")

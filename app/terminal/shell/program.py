@@ -574,12 +574,13 @@ class Program(BaseApp):
 
     def report(self, error: ChainroomError) -> None:
         """Report an error. ``?`` explains the rule behind a refusal."""
-        from app.base.formatting import to_sentence
+        from app.base.formatting import insert_names, to_sentence
         from app.run.advice import explain_mistake, get_advice
 
         if isinstance(error, RuleBroken):
-            self.last_refusal = Explanation("Refused", error.rule, (), error.message)
-            parts = to_sentence(error.message), get_advice(error.rule), "(? why)"
+            message = error.message if self.session is None else insert_names(self.world, error.message)
+            self.last_refusal = Explanation("Refused", error.rule, (), message)
+            parts = to_sentence(message), get_advice(error.rule), "(? why)"
             self.show_notice(" ".join(filter(None, parts)), "warning")
         else:
             self.show_notice(to_sentence(explain_mistake(error)), "warning")

@@ -318,6 +318,7 @@ class RunScreen(Phased, Selecting, BaseScreen):
 
     def action_mine(self) -> None:
         """Let the selected node propose a block, or the user's own if none is selected."""
+        from app.base.formatting import name_simulated
         from chain.simulation.commands import MineBlock
         from chain.simulation.payees import find_payee
 
@@ -327,7 +328,7 @@ class RunScreen(Phased, Selecting, BaseScreen):
         node = entity.key if isinstance(entity, Entity) and entity.kind == "node" else own
         is_in_class = self.app.session is not None and self.app.session.send is not None  # its server says the result
         if self.app.submit(MineBlock(node)) and not is_in_class:
-            self.app.show_notice(f"n{node:02d} made a block.")
+            self.app.show_notice(f"{name_simulated(self.app.world, node)} made a block.")
 
     def action_heal(self) -> None:
         """End all faults."""

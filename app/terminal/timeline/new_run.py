@@ -1,4 +1,4 @@
-"""The form for a new run, with scenario, protocol, seed and parameters.
+"""The form for a setup: scenario, protocol, seed and parameters. It begins a new run, or replays the open one.
 
 The current run continues until the new one starts, and is saved then.
 """
@@ -7,13 +7,27 @@ import re
 from contextlib import suppress
 from functools import partial
 from itertools import groupby
-from typing import Final
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 from textual import on
 from textual.widgets import Input, Select, Static
 
-from app.run.new_run import RunParameter, build_scenario, list_parameters, read_seed, set_protocol, warn_of_memory
+from app.base.text import clean
+from app.run.commands.caveats import describe_network
+from app.run.differences import read_setup
+from app.run.futures.what_if import describe_idle_value, describe_replay, find_obstacle
+from app.run.new_run import (
+    OTHER,
+    RunParameter,
+    build_scenario,
+    get_key,
+    list_other_settings,
+    list_parameters,
+    read_seed,
+    set_protocol,
+    warn_of_memory,
+)
 from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.run.saves.starting import (
@@ -24,8 +38,10 @@ from app.run.saves.starting import (
     list_scenario_titles,
     read_shipped_scenario,
 )
-from app.terminal.shell.forms import Dialog, Form, Values
+from app.terminal.shell.forms import Act, Dialog, Form, FormButton, Refused, Values
+from app.terminal.timeline.nodes_and_plan import RENUMBERED, Draft, PlanDialog
 from app.terminal.timeline.parameter_form import Heading, ParameterField, ParameterForm
+from app.terminal.timeline.switching import check_own, find_refusal, find_selected_payment, replay_with
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.network.consensus import parse_hash_rate
 from chain.errors import ChainroomError, InvalidScenario
@@ -35,24 +51,63 @@ from chain.simulation.commands import RequestCoins
 DEFAULT: Final = "classroom"
 HASH_RATE: Final = "nodes.hash_rate_per_s"
 NODES: Final = "network.nodes"
+INTERVAL_ID: Final = "consensus-interval"
+PLAN_KEY: Final = "f2"
 WIDTH: Final = 96
 
 
+class _Action(NamedTuple):
+    title: str
+    act: Act
+    key: str
+
+
+def ask_what_if(app: WalletProgram) -> None:
+    """Open the form for replaying the run under a changed setup."""
+    check_own(app)
+    app.push_screen(NewRunScreen(is_what_if=True))
+
+
+def ask_nodes_and_plan(app: WalletProgram) -> None:
+    """Open the form with the list of its nodes and events on top."""
+    app.push_screen(NewRunScreen(is_what_if=not find_refusal(app), opens_plan=True))
+
+
 class NewRunScreen(Dialog):
-    """Start a run with a protocol and parameters of your choice."""
+    """Start a run with a protocol and parameters of your choice, or replay this run with them."""
 
     app: WalletProgram
 
-    def __init__(self, protocol: str = "") -> None:
-        """``protocol`` replaces that of the default scenario."""
-        simulation = self.app.run_shown.simulation
-        running = simulation.scenario
-        if not isinstance(running, Scenario) or running.name not in list_offered_scenarios():
-            running = read_shipped_scenario(DEFAULT)
-        self._scenario = _replace_protocol(read_shipped_scenario(DEFAULT_SCENARIO), protocol) if protocol else running
+    def __init__(self, protocol: str = "", *, is_what_if: bool = False, opens_plan: bool = False) -> None:
+        """``protocol`` replaces that of the default scenario. ``is_what_if`` makes replaying the main action."""
+        session = self.app.run_shown
+        self._is_what_if = is_what_if
+        self._selected = find_selected_payment(self.app)
+        self._present = read_shipped_scenario(DEFAULT) if session.is_lesson else read_setup(session.simulation)
+        self._base = read_shipped_scenario(DEFAULT_SCENARIO) if protocol else self._present
+        """The scenario as it was chosen, with its own protocol."""
+        self._scenario = _replace_protocol(self._base, protocol) if protocol else self._base
+        self._to_replay: Scenario | None = None
+        self._opens_plan = opens_plan
+        self._drafts: dict[str, Draft] = {}
+        """The scenarios whose nodes or plan have been edited, by name."""
         self._entered: dict[str, str] = {}
         """What the user has typed or chosen for this scenario, by key. It outlasts a change of protocol."""
-        super().__init__(self._build_form(str(simulation.seed)))
+        super().__init__(self._build_form(str(session.simulation.seed)))
+
+    def on_mount(self) -> None:
+        """Go on to the nodes and the plan, if they were asked for."""
+        if self._opens_plan:
+            self.call_after_refresh(self.form.do, self._open_plan)
+
+    def _begin(self, name: str = "") -> None:
+        """Begin a question with what is changed most."""
+        super()._begin(name or (INTERVAL_ID if self._is_what_if else ""))
+
+    def _list_scenarios(self) -> list[tuple[str, str]]:
+        running = self._present
+        own = [] if running.name in list_offered_scenarios() else [(clean(running.title or running.name), running.name)]
+        return [*own, *list_scenario_titles()]
 
     def _build_form(self, seed: str) -> Form:
         scenario = self._scenario
@@ -62,15 +117,72 @@ class NewRunScreen(Dialog):
         luck = "The seed controls all randomness: the same seed gives the same run."
         presentation = find_presentation(protocol)
         rows: list[ParameterField | Heading] = [
-            ParameterField("scenario", "scenario", scenario.name, start, choices=list_scenario_titles()),
+            ParameterField("scenario", "scenario", scenario.name, start, choices=self._list_scenarios()),
             ParameterField("protocol", "protocol", protocol, presentation.suits[1], choices=protocols),
             ParameterField("seed", "seed", seed, luck, check=lambda values: read_seed(values["seed"])),
         ]
         for is_own, parameters in groupby(list_parameters(scenario), lambda found: found.key.startswith("consensus.")):
             rows.append(Heading(presentation.title if is_own else "Network"))
             rows += [_build_field(scenario, parameter, self._entered) for parameter in parameters]
-        lead = _describe(scenario)
-        return ParameterForm("New run", lead, rows, button="Begin", act=self._begin_run, key="ctrl+s", width=WIDTH)
+        *others, main = self._list_actions()
+        return ParameterForm(
+            "What if…" if self._is_what_if else "New run",
+            self._describe(scenario),
+            rows,
+            button=main.title,
+            act=main.act,
+            key=main.key,
+            others=[FormButton("Nodes and plan…", self._open_plan, PLAN_KEY), *(FormButton(*one) for one in others)],
+            width=WIDTH,
+        )
+
+    def _list_actions(self) -> list[_Action]:
+        """Return what can be done with the setup. The main action is the last."""
+        begin = _Action("Begin", self._begin_run, "ctrl+s")
+        what_if = _Action("What if", self._replay_run, "f3")
+        if find_refusal(self.app):
+            return [begin]
+        return [begin, what_if] if self._is_what_if else [what_if, begin]
+
+    def _open_plan(self, values: Values) -> None:
+        scenario = self._read_scenario(values)
+        draft = self._get_draft()._replace(scenario=scenario)
+        ways = [(action.title, action.key) for action in self._list_actions()]
+        kept = self._present.network.nodes if self._base is self._present else 0
+        dialog = PlanDialog(draft, read_seed(values["seed"]), ways, kept)
+
+        async def go_on(key: str | None) -> None:
+            if dialog.draft != draft:
+                self._drafts[self._base.name] = dialog.draft
+                self._scenario = dialog.draft.scenario
+                self._entered.clear()
+                await self.show(self._build_form(values["seed"]), instead=True)
+            for button in self.form.buttons:
+                if button.key == key:
+                    button.press()
+
+        self.app.push_screen(dialog, go_on)
+
+    def _get_draft(self) -> Draft:
+        return self._drafts.get(self._base.name, Draft(self._base))
+
+    def action_back(self) -> None:
+        """Close, but ask before changes to nodes or the plan are lost."""
+        if not self._drafts:
+            super().action_back()
+            return
+        lead = "Your changes to the nodes and the plan haven't been used yet. Go back to begin a run with them."
+        question = Dialog(Form("Discard your changes?", lead, button="Discard", variant="error"))
+        self.app.push_screen(question, self._discard)
+
+    def _discard(self, is_confirmed: object) -> None:
+        if is_confirmed:
+            self.dismiss()
+
+    def _describe(self, scenario: Scenario) -> str:
+        if self._is_what_if and self._base is self._present:
+            return describe_replay(self.app.run_shown.simulation, scenario)
+        return find_description(scenario) or scenario.title
 
     @on(Select.Changed, "#scenario, #protocol")
     async def on_chosen(self, event: Select.Changed) -> None:
@@ -79,11 +191,12 @@ class NewRunScreen(Dialog):
         common = list[str]()
         name = values["scenario"]
         protocol = values["protocol"]
-        shipped = read_shipped_scenario(name)
-        if name != self._scenario.name:  # another protocol than the last scenario's was chosen by hand, and stays
+        if name != self._base.name:  # another protocol than the last scenario's was chosen by hand, and stays
             self._entered.clear()
-            if protocol == get_consensus_parameters(read_shipped_scenario(self._scenario.name)).protocol:
-                protocol = get_consensus_parameters(shipped).protocol
+            is_usual = protocol == get_consensus_parameters(self._base).protocol
+            self._base = self._present if name == self._present.name else read_shipped_scenario(name)
+            if is_usual:
+                protocol = get_consensus_parameters(self._base).protocol
         elif protocol == get_consensus_parameters(self._scenario).protocol:
             return
         else:
@@ -92,7 +205,7 @@ class NewRunScreen(Dialog):
                 for parameter in list_parameters(self._scenario)
                 if parameter.key.startswith(("access.", "network."))
             ]
-        self._scenario = _replace_protocol(shipped, protocol)
+        self._scenario = _replace_protocol(self._get_draft().scenario, protocol)
         with suppress(ChainroomError):  # an invalid value is not kept
             self._scenario = build_scenario(self._scenario, {key: values[key] for key in common})
         await self.show(self._build_form(values["seed"]), instead=True, focus=str(event.select.id))
@@ -114,14 +227,21 @@ class NewRunScreen(Dialog):
         self.form.explain_focus()
 
     @on(Input.Changed)
+    @on(Select.Changed)
     def on_typed(self) -> None:
-        """Keep the description true, and warn of runs that need very much memory."""
+        """Keep the description true, and warn of values without effect and of runs that need very much memory."""
         with suppress(ChainroomError):  # the form shows it
-            scenario = self._read_scenario(self.form.read())
-            self.form.query_one(".lead", Static).update(_describe(scenario))
-            self.form.show_message(warn_of_memory(scenario))
+            values = self.form.read()
+            scenario = self._read_scenario(values)
+            self.form.query_one(".lead", Static).update(self._describe(scenario))
+            warning = warn_of_memory(scenario) or describe_network(scenario, read_seed(values["seed"]))
+            self.form.show_message(self._describe_idle(scenario, values) or warning)
+
+    def _describe_idle(self, scenario: Scenario, values: Values) -> str:
+        return describe_idle_value(self._base, scenario, map(get_key, list_other_settings(values[OTHER])))
 
     def _read_scenario(self, values: Values) -> Scenario:
+        _check(self._scenario, NODES, values)
         typed = {
             parameter.key: _read(parameter.key, values[parameter.key]) for parameter in list_parameters(self._scenario)
         }
@@ -132,16 +252,29 @@ class NewRunScreen(Dialog):
         seed = read_seed(values["seed"])
         self.app.open_run(Source("scenario", self._scenario.name, scenario, seed, self._list_orders(scenario)))
 
+    def _replay_run(self, values: Values) -> bool:
+        scenario = self._read_scenario(values)
+        if self._base is not self._present:
+            raise Refused("Another scenario needs a new run. Choose Begin.", "scenario")
+        if self._get_draft().is_renumbered:
+            raise Refused(f"{RENUMBERED} Choose Begin.")
+        obstacle = find_obstacle(self.app.run_shown.simulation, scenario, read_seed(values["seed"]))
+        if problem := obstacle or self._describe_idle(scenario, values):
+            raise Refused(problem, OTHER if values[OTHER] else "")
+        self._to_replay = scenario
+        return True
+
+    def on_unmount(self) -> None:
+        """Start a replay only now, since this dialog would take the replay's own with it as it closes."""
+        if self._to_replay is not None:
+            self.app.start(replay_with, self.app, self._to_replay, self._selected)
+
     def _list_orders(self, scenario: Scenario) -> tuple[RequestCoins, ...]:
         """Ask the new network's faucet for coins if the user has some here, so that they can go on paying."""
         account = self.app.wallets.account
         if account is None or not self.app.payments.compute_account(account.address).balance.spendable:
             return ()
         return (RequestCoins(0, account.address, FAUCET_AMOUNT * scenario.ledger.gwei),)
-
-
-def _describe(scenario: Scenario) -> str:
-    return find_description(scenario) or scenario.title
 
 
 def _replace_protocol(scenario: Scenario, protocol: str) -> Scenario:
@@ -158,12 +291,15 @@ def _check(scenario: Scenario, key: str, values: Values) -> None:
     except InvalidScenario as error:
         if key != NODES or error.thing == NODES:
             raise
-        raise ChainroomError(f"this scenario needs more nodes; for a smaller network, choose {DEFAULT}") from error
+        advice = f"keep {scenario.network.nodes} here and remove some with {PLAN_KEY}, or choose {DEFAULT}"
+        raise Refused(f"this scenario needs more nodes; for a smaller network, {advice}", NODES) from error
 
 
 def _read(key: str, text: str) -> str:
     if key == HASH_RATE:
         return str(parse_hash_rate(text))
+    if key == OTHER:
+        return text
     return re.sub(r"(?<=\d) +(?=[a-z]+$)", "", text)  # screens write a space before the unit
 
 

@@ -12,6 +12,7 @@ from app.base.storage.errors import MissingFile
 from app.base.storage.saves import Saves
 from app.base.text import clean, fit
 from app.run.blocks.index import get_index
+from app.run.differences import list_differences, read_setup
 from app.run.futures.balances import compare_balances
 from app.run.futures.branches import compare, find_parting
 from app.run.names import name_run
@@ -23,7 +24,7 @@ from app.run.saves.states import SavedState, has_later_state, read_states
 from app.run.session import Session
 from app.terminal.shell.dialogs import TextDialog
 from app.terminal.shell.waiting import Cancelled, Wait
-from app.terminal.timeline.switching import compare_protocols
+from app.terminal.timeline.switching import compare_setups
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 
@@ -71,8 +72,8 @@ async def compare_future(app: WalletProgram, key: str) -> None:
     other = await open_future(app, key)
     if other is None:
         return
-    if other.simulation.world.consensus.name != app.world.consensus.name:
-        await compare_protocols(app, other)
+    if list_differences(read_setup(other.simulation), read_setup(app.run_shown.simulation)):
+        await compare_setups(app, other)
         return
     one = app.run_shown
     RunRows(app.saves, build_document(one), one.tag.own_id).pass_names([other])

@@ -1,9 +1,11 @@
-"""The page on which two protocols race: the conclusion, the picture, and the choice between the two runs."""
+"""The page on which two setups race: the conclusion, the picture, and the choice between the two runs."""
 
 from collections.abc import Sequence
 from typing import Final
 
 from textual.content import Content
+from textual.geometry import Size
+from textual.widget import Widget
 from textual.widgets import Static
 
 from app.base.models import Explanation
@@ -17,10 +19,18 @@ from app.timeline.race import Race
 
 OTHERS_KEY: Final = "e"
 FULL_NAMES_FROM: Final = 80
-"""Columns from which the buttons have room for the names of the protocols."""
+"""Columns from which the buttons have room for the whole names."""
 CAVEAT_ROW_FROM: Final = 100
 """Columns from which the conclusion fits one row, so that its caveat can begin the next."""
 SETUP: Final = "The same payments and faults are played twice, under two sets of rules (protocols)."
+CHANGED_SETUP: Final = "The same payments and faults are played twice, under one protocol with different settings."
+LUCK: Final = "This is one run, in which luck plays a part."
+COST: Final = (
+    "The row below the lanes counts for the whole network, first for the upper lane. A stale block has lost a fork, "
+    "and a reorg is one node changing to another branch."
+)
+ROWS_PER_NOTE: Final = 12
+"""A window shows one note for so many of its rows. The explanation has them all."""
 LEGEND: Final = (
     "Time runs to the right, and each box is a block. A payment waits, gets into a block, and at last counts as "
     "settled, or final. It is undone if its block loses to another branch. A count such as “2 of 12” says how "
@@ -28,8 +38,15 @@ LEGEND: Final = (
 )
 
 
+def _choose_notes(notes: Sequence[str], most: int) -> Sequence[str]:
+    """Return the notes that there is room for, and how to read the others."""
+    if len(notes) <= most + 1:
+        return notes
+    return [*notes[:most], f"{len(notes) - most} more things were adjusted or skipped. Press ? to list them."]
+
+
 class RaceForm(Form):
-    """The same payments and faults under two protocols, on one time axis."""
+    """The same payments and faults under two setups, on one time axis."""
 
     app: Program
     BINDINGS = [bind(OTHERS_KEY, "turn", "race.earlier", "Cycle through earlier payments")]
@@ -42,26 +59,28 @@ class RaceForm(Form):
     RaceForm .message { display: none; }
     """
 
-    def __init__(self, race: Race, notes: Sequence[str], way_to_futures: str, columns: int, *, is_tour: bool) -> None:
+    def __init__(self, race: Race, notes: Sequence[str], way_to_futures: str, size: Size, *, is_tour: bool) -> None:
         """``notes`` is what a replay couldn't carry over. The tour offers no choice, as it returns to its own run."""
         self._race = race
+        self._notes = notes
+        self._is_tour = is_tour
+        columns = size.width
         self._heat = race.find_first_heat()
         self._separator = "\n" if columns >= CAVEAT_ROW_FROM else " "
         self._picture = RacePicture()
         self._conclusion = Static(classes="conclusion", markup=False)
-        fields = [
-            self._conclusion,
-            self._picture,
-            *(Static(f"▲ {note}", classes="notes", markup=False) for note in notes),
-        ]
-        short_names = [find_presentation(protocol).short for protocol in race.protocols]
-        before, now = race.names if columns >= FULL_NAMES_FROM else short_names
+        fields: list[Widget] = [self._conclusion, self._picture]
+        if not is_tour:
+            fields.append(Static(race.describe_cost(), classes="notes", markup=False))
+        shown = _choose_notes(notes, max(1, size.height // ROWS_PER_NOTE))
+        fields += [Static(f"▲ {note}", classes="notes", markup=False) for note in shown]
+        before, now = (side.name if columns >= FULL_NAMES_FROM else side.short for side in race.sides)
         self.stay = FormButton(f"Go on with {now}", lambda _: "stay", ENTER, classes="entry", compact=True)
         buttons = [FormButton(f"Back to {before}", lambda _: "back", compact=True), self.stay]
         if is_tour:
             buttons = [FormButton("Continue the tour", lambda _: "back", ENTER, classes="entry", compact=True)]
         if not all(payment.is_from_faucet for payment in race.runs[-1].payments.values()):
-            tooltip = f"Watch the latest payment under {now}."
+            tooltip = "Watch the latest payment in the lower run."
             buttons.insert(0, FormButton("Watch it", lambda _: "watch", "w", tooltip=tooltip, compact=True))
         super().__init__("", "", fields, others=buttons, why=self._explain)
         self.styles.width = "100%"
@@ -70,9 +89,12 @@ class RaceForm(Form):
         self._show_heat()
 
     def _explain(self) -> Explanation:
-        shown = map(find_presentation, self._race.protocols)
-        ideas = (f"{protocol.title}: {protocol.idea or protocol.brief}" for protocol in shown)
-        return Explanation("Two ways to agree on blocks", text="\n\n".join((SETUP, *ideas, LEGEND)))
+        protocols = dict.fromkeys(self._race.protocols)
+        ideas = (f"{shown.title}: {shown.idea or shown.brief}" for shown in map(find_presentation, protocols))
+        notes = "\n".join(f"▲ {note}" for note in self._notes)
+        title, setup = ("Two ways to agree on blocks", SETUP) if len(protocols) > 1 else ("What if", CHANGED_SETUP)
+        paragraphs = (notes, setup, *ideas, LEGEND, "" if self._is_tour else COST)
+        return Explanation(title, text="\n\n".join(filter(None, paragraphs)))
 
     def name_others(self) -> str:
         """Return which payments are shown next; nothing if there are no others."""
@@ -85,6 +107,7 @@ class RaceForm(Form):
         heat = self._race.build_heat(self._heat)
         self._picture.show(heat)
         text, caveat = heat.conclusion
+        caveat = caveat if self._is_tour else f"{caveat} {LUCK}".lstrip()
         self._conclusion.update(Content.assemble((text, "bold $foreground"), f"{self._separator}{caveat}".rstrip()))
         title = Content(" and ".join(self._race.names))
         if others := self.name_others():
@@ -114,7 +137,7 @@ class RaceDialog(Dialog):
         self._race_form = form
 
     def list_keys(self) -> list[tuple[str, str]]:
-        """Add the key for the other payments. To make room for it, "go on" loses the protocol's name."""
+        """Add the key for the other payments. To make room for it, "go on" loses the run's name."""
         keys = dict(super().list_keys())
         if others := self._race_form.name_others():
             keys[OTHERS_KEY] = others

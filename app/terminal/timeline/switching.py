@@ -1,4 +1,4 @@
-"""Replay the open run under another consensus protocol: the choice, the progress, and the comparison."""
+"""Replay the open run under another setup: the choice of a protocol, the progress, and the comparison."""
 
 import asyncio
 import time
@@ -11,8 +11,10 @@ from textual.widgets import Static
 
 from app.base.models import Choice
 from app.base.storage.errors import WalletLocked
+from app.base.text import truncate
+from app.run.differences import NAMES, PROTOCOL, name_change, read_setup
 from app.run.futures.payment_comparison import RunCourse, compare_runs
-from app.run.futures.switching import ProtocolSwitch
+from app.run.futures.switching import ScenarioSwitch
 from app.run.new_run import set_protocol, warn_of_memory
 from app.run.payments.signing import sign
 from app.run.protocols.presentation import find_presentation, rank_protocols
@@ -35,6 +37,7 @@ TITLE: Final = "Replay under another consensus"
 SLICE_S: Final = 0.03
 """Time for the replay between two turns of the interface."""
 PAUSE_S: Final = 0.003
+LABEL_CELLS: Final = 40
 WHY_UNLOCK: Final = (
     "Fees are higher in the new run, so one of your payments must be signed again with a higher fee cap."
 )
@@ -44,28 +47,36 @@ class _Cancelled(ChainroomError):
     """The user closed the dialog that shows the progress."""
 
 
-def _check_own(app: WalletProgram) -> None:
-    """Raise ChainroomError if the run isn't the user's to change."""
+def find_refusal(app: WalletProgram) -> str:
+    """Return why the run isn't the user's to replay under another setup; empty if it is."""
     session = app.run_shown
     if session.is_lesson:
         way = describe_way(app, "run.own")
-        raise ChainroomError(f"You can't change a lesson's protocol. Press {way} to return to your own network first.")
+        return f"You can't change a lesson's protocol or settings. Press {way} to return to your own network first."
     if app.is_following or session.is_served:
-        raise ChainroomError("You can't change the protocol while others are sharing this run.")
+        return "You can't change the protocol or its settings while others are sharing this run."
+    return ""
+
+
+def check_own(app: WalletProgram) -> None:
+    """Raise that reason as a ChainroomError."""
+    if refusal := find_refusal(app):
+        raise ChainroomError(refusal)
 
 
 def list_protocols(session: Session) -> list[Choice]:
     """Return the protocols, those that can't be chosen marked with the reason."""
-    scenario = session.simulation.scenario
-    assert isinstance(scenario, Scenario)
+    scenario = read_setup(session.simulation)
     choices = []
     for protocol in rank_protocols():
         presentation = find_presentation(protocol)
-        is_current = protocol == session.simulation.world.consensus.name
-        problem = "in use now" if is_current else _find_problem(scenario, protocol)
         title = presentation.title
         if presentation.short not in title:
             title += f" ({presentation.short})"  # as a narrow header has it
+        if protocol == session.simulation.world.consensus.name:
+            choices.append(Choice(protocol, title, "in use now: change its settings…", detail=presentation.suits[1]))
+            continue
+        problem = _find_problem(scenario, protocol)
         choices.append(
             Choice(protocol, title, problem or presentation.brief, not problem, detail=presentation.suits[1])
         )
@@ -83,41 +94,60 @@ def _find_problem(scenario: Scenario, protocol: str) -> str:
 
 async def ask_protocol(app: WalletProgram) -> None:
     """Ask for a protocol, and replay the run under it."""
-    _check_own(app)
+    check_own(app)
     lead = (
         "Replay the same accounts, payments and faults under another protocol. This run is kept, so you can compare "
         "the two."
     )
+    selected = find_selected_payment(app)
+    current = app.world.consensus.name
+    choices = list_protocols(app.run_shown)
+    first = next((choice.key for choice in choices if choice.is_possible and choice.key != current), "")
+    protocol = await app.push_screen_wait(ChoiceDialog(TITLE, choices, first, lead=lead))
+    if protocol == current:
+        app.action_page("timeline.new_run:ask_what_if")
+    elif protocol:
+        await replay_under(app, protocol, selected=selected)
+
+
+def find_selected_payment(app: WalletProgram) -> Hash | None:
+    """Return the payment on which a comparison opens."""
     payment = find_target(app.screen, "thing.follow")
-    protocol = await app.push_screen_wait(ChoiceDialog(TITLE, list_protocols(app.run_shown), lead=lead))
-    if protocol:
-        await replay_under(app, protocol, selected=payment and Hash(payment.key))
+    return None if payment is None else Hash(payment.key)
 
 
 async def replay_under(
     app: WalletProgram, protocol: str, *, selected: Hash | None = None, is_tour: bool = False
 ) -> None:
-    """Replay the run under a protocol, continue there, and compare the two. The user can cancel."""
-    _check_own(app)
+    """Replay the run under a protocol, as ``replay_with`` does."""
+    check_own(app)
+    await replay_with(app, set_protocol(read_setup(app.run_shown.simulation), protocol), selected, is_tour=is_tour)
+
+
+async def replay_with(
+    app: WalletProgram, scenario: Scenario, selected: Hash | None = None, *, is_tour: bool = False
+) -> None:
+    """Replay the run under a setup, continue there, and compare the two. The user can cancel."""
+    check_own(app)
     session = app.run_shown
     was_playing = session.is_playing
     session.is_playing = False
     try:
         try:
-            switch, courses = await _replay(app, protocol, selected, can_sign=True)
+            switch, courses = await _replay(app, scenario, selected, can_sign=True)
         except WalletLocked:
-            switch, courses = await _replay(app, protocol, selected, can_sign=await unlock(app, WHY_UNLOCK))
+            switch, courses = await _replay(app, scenario, selected, can_sign=await unlock(app, WHY_UNLOCK))
     except _Cancelled:
         return
     except ChainroomError as error:
-        raise ChainroomError(
-            f"The run can't be replayed under {find_presentation(protocol).title}: {describe_error(error)}"
-        ) from None
+        raise ChainroomError(f"The run can't be replayed like that: {describe_error(error)}") from None
     finally:
         session.is_playing = was_playing
     app.action_go(app.get_view_name())  # open pages show blocks of this run
     other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
     other.tag = session.tag.derive(branched_us=session.now_us, is_switched=True)
+    if [difference.key for difference in switch.differences] != [PROTOCOL]:  # that alone names it, too
+        other.tag.label = truncate(name_change(switch.differences), LABEL_CELLS) or "replay"
     other.bookmarks.replace_all(session.bookmarks)
     if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
         other.own_from = 0
@@ -125,23 +155,28 @@ async def replay_under(
     app.futures.append(other)
     await app.switch_future(other)
     try:
-        await _show_comparison(app, session, courses, switch.notes, selected=selected, is_tour=is_tour)
+        if courses:
+            await _show_comparison(app, session, courses, switch.notes, selected=selected, is_tour=is_tour)
     finally:
         app.run_shown.is_playing = was_playing
 
 
 async def _replay(
-    app: WalletProgram, protocol: str, selected: Hash | None, *, can_sign: bool
-) -> tuple[ProtocolSwitch, list[RunCourse]]:
+    app: WalletProgram, scenario: Scenario, selected: Hash | None, *, can_sign: bool
+) -> tuple[ScenarioSwitch, list[RunCourse]]:
     """Raises WalletLocked if a payment must be signed again, and _Cancelled."""
     app.run_shown.settle()
     original = app.run_shown.simulation.copy()  # a recording goes on being computed meanwhile
     accounts = [account.address for account in app.wallets.get_all() if not account.is_watch_only]
-    switch = ProtocolSwitch(original, protocol, accounts, partial(_sign_again, app) if can_sign else None)
+    sign_again = partial(_sign_again, app) if can_sign else None
+    switch = ScenarioSwitch(original, scenario, accounts, sign_again, get_holders(app, app.world))
+    change = f" with {truncate(name_change(switch.differences), LABEL_CELLS)}" if switch.differences else ""
 
     def work() -> Generator[str | None, None, list[RunCourse]]:
         for _ in switch.iter_steps():
-            yield f"Replaying under {find_presentation(protocol).title} … {switch.percent} %"
+            yield f"Replaying{change} … {switch.percent} %"
+        if [difference.key for difference in switch.differences] == [NAMES]:  # the two runs are the same
+            return []
         return (yield from compare_runs(original, switch.simulation, selected=selected))
 
     return switch, await _show_progress(app, work())
@@ -162,7 +197,7 @@ def _sign_again(app: WalletProgram, signed: SignedTransaction, fee_cap: int) -> 
 async def _show_progress[T](app: WalletProgram, work: Generator[str | None, None, T]) -> T:
     """Do work in turns with the interface, and show the texts that it yields. Raises _Cancelled."""
     line = Static("Following the payments …", classes="lead", markup=False)
-    dialog = Dialog(Form(TITLE, "", [line], way_back="esc cancel"))
+    dialog = Dialog(Form("Comparing two runs", "", [line], way_back="esc cancel"))
     await app.push_screen(dialog)
     text = None
     try:
@@ -181,8 +216,8 @@ async def _show_progress[T](app: WalletProgram, work: Generator[str | None, None
     raise _Cancelled("cancelled")
 
 
-async def compare_protocols(app: WalletProgram, other: Session) -> None:
-    """Compare the run on screen with a future under another protocol."""
+async def compare_setups(app: WalletProgram, other: Session) -> None:
+    """Compare the run on screen with a future that has another setup."""
     for session in (other, app.run_shown):
         session.settle()
     runs = other.simulation.copy(), app.run_shown.simulation.copy()
@@ -211,7 +246,7 @@ async def _show_comparison(
         selected=selected,
         own_since_us=min(own, default=NEVER),
     )
-    form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size.width, is_tour=is_tour)
+    form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size, is_tour=is_tour)
     choice = await app.push_screen_wait(RaceDialog(form))
     if choice == "back" or (is_tour and choice is None):
         await app.switch_future(other)

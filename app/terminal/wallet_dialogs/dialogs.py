@@ -9,7 +9,7 @@ from textual.widgets.button import ButtonVariant
 
 from app.base.background import run_beside
 from app.base.commands import name_key
-from app.base.formatting import format_coins
+from app.base.formatting import format_coins, insert_names, name_simulated
 from app.base.text import clean
 from app.run import reasons
 from app.run.address_holders import write_address
@@ -28,6 +28,7 @@ from app.views.wallet.payments import Draft
 from app.views.wallet.wallet import Wallets
 from chain.errors import ChainroomError
 from chain.ledger.parameters import LedgerParameters
+from chain.simulation.world import World
 from chain.wallet.address import decode_address
 
 RENEW_EVERY_S: Final = 0.25
@@ -212,7 +213,7 @@ class ReviewDialog(Dialog):
 
     def _show_verdict(self) -> None:
         lateness = self.app.payments.explain_lateness(self.draft)
-        refusal = lateness or describe_refusal(self.draft)
+        refusal = lateness or describe_refusal(self.app.payments.world, self.draft)
         if refusal != str(self._refusal.content):
             self._refusal.update(refusal)
         self._refusal.display = bool(refusal)
@@ -254,10 +255,11 @@ def _measure_lesson_column(app: WalletProgram) -> int:
 
 def _describe_draft(app: WalletProgram, draft: Draft, preview: Preview, outlook: Outlook) -> tuple[Preview, list[Row]]:
     sender = write_account(draft.account, app.ledger)
+    node = name_simulated(app.payments.world, draft.node)
     rows: list[Row] = [
         ("from", [(clean(draft.account.label, 40), "strong"), (f"  {sender}", "muted")]),
         *build_review(app, draft.transaction, draft.choice.after_trial(preview.gas_used, draft.account.authority).fee),
-        ("through", [(f"n{draft.node:02d}", "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
+        ("through", [(node, "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
     ]
     if app.wallets.is_one_of_several:
         rows.insert(0, ("wallet", [(f"“{app.wallets.name}”", "text")]))
@@ -272,7 +274,7 @@ def describe_deduction(draft: Draft, ledger: LedgerParameters) -> str:
     return f"The higher fee is taken from the amount, so the recipient gets {less} less." if draft.deducted else ""
 
 
-def describe_refusal(draft: Draft) -> str:
+def describe_refusal(world: World, draft: Draft) -> str:
     """Return why the node would refuse a draft and what to do; empty if it would accept it."""
     if (problem := draft.problem) is None:
         return ""
@@ -282,8 +284,8 @@ def describe_refusal(draft: Draft) -> str:
             f"{clean(text, 400)}\nThis payment will wait until more coins arrive. To cancel it, select it in the "
             f"history and press {name_key('wallet.cancel')}."
         )
-    reason = problem.message
+    reason = insert_names(world, problem.message)
     if problem.rule == "access/send":  # the engine's text lists addresses, and is part of a run's digest
         reason = f"{draft.account.label} doesn't have permission to send on this network"
-    refusal = f"✖ n{draft.node:02d} would refuse this: {reason}  (rule {problem.rule})"
+    refusal = f"✖ {name_simulated(world, draft.node)} would refuse this: {reason}  (rule {problem.rule})"
     return f"{clean(refusal, 400)}\n{get_advice(problem.rule)}"

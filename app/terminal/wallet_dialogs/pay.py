@@ -11,7 +11,7 @@ from functools import partial
 from typing import Final
 
 from app.base.commands import name_entry, name_key
-from app.base.formatting import MOMENTS, format_clock_seconds, format_coins
+from app.base.formatting import MOMENTS, format_clock_seconds, format_coins, name_simulated
 from app.base.models import Choice
 from app.base.storage.errors import StorageError
 from app.base.storage.import_export import read_text
@@ -77,7 +77,7 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
     Raises signing and submission errors, except for a refusal by the node, which the user is notified of.
     """
     if app.wallets.get_signer(draft.account) is None:
-        caution = describe_refusal(draft) or describe_deduction(draft, app.ledger)
+        caution = describe_refusal(app.payments.world, draft) or describe_deduction(draft, app.ledger)
         return await collect_signatures(app, build_proposal(draft.transaction, app.ledger), caution)
     preview = None
     if draft.transaction.gas_limit > QUICK_GAS:
@@ -123,7 +123,7 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> bool:
         return refusal is None
     if refusal is not None:
         app.show_notice(
-            f"n{app.payments.node:02d} refused it. "
+            f"{name_simulated(app.payments.world, app.payments.node)} refused it. "
             f"Select the payment in the history and press {name_key('thing.why')} to see why.",
             "warning",
         )

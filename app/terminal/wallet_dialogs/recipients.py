@@ -16,7 +16,7 @@ from textual.await_complete import AwaitComplete
 from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, find_invisible
-from app.run.address_holders import Holders, fold_name, write_address
+from app.run.address_holders import Holders, write_address
 from app.run.contracts.names import is_whole_name, suggesting_first
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -24,6 +24,7 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.wallet.wallet import Wallets, build_holder_elsewhere, get_kind
 from chain.errors import ChainroomError
 from chain.ledger.parameters import LedgerParameters
+from chain.names import fold_name
 from chain.units import Address
 from chain.wallet.address import decode_address, is_address
 from chain.wallet.payment_link import is_link, parse_link

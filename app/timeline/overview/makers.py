@@ -1,9 +1,10 @@
 """Who makes the blocks, and what comes of it if some cheat or leave: rewards, a deposit, or the difficulty."""
 
 from collections.abc import Sequence
+from functools import partial
 from typing import Final
 
-from app.base.formatting import name_node, name_nodes, plural
+from app.base.formatting import name_node, name_nodes, name_simulated, plural
 from app.figures.tally import Column, Group, Line, Segment, TallyFigure
 from app.run.attacks.base import get_share
 from app.run.attacks.selfish_mining import SIGNIFICANT_BLOCKS
@@ -60,10 +61,11 @@ def _build_column(world: World, at_us: TimeUs, side: Side, cheats: Sequence[Chea
             return f"{amount / COIN:.0f}"
         return f"{100 * amount / total:.0f}%" if resource == "hash rate" else ""
 
+    name = partial(name_simulated, world)
     segments = (
-        *Group(f"{len(honest)} nodes", "plain", honest).stack("makers", total, format_weight),
-        *Group(f"{len(hostile)} cheats", "broken", hostile).stack("makers", total, format_weight),
-        *Group(f"{len(off)} others", "faded", off).stack("makers", total, lambda _: "off"),
+        *Group(f"{len(honest)} nodes", "plain", honest).stack("makers", total, format_weight, name),
+        *Group(f"{len(hostile)} cheats", "broken", hostile).stack("makers", total, format_weight, name),
+        *Group(f"{len(off)} others", "faded", off).stack("makers", total, lambda _: "off", name),
     )
     weights = {"stake": ", by coins deposited", "hash rate": ", by computing power"}
     label = f"{name_holders(side.turnout).capitalize()}{weights.get(resource, '')}"

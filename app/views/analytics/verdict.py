@@ -2,7 +2,7 @@
 
 from typing import Final, NamedTuple
 
-from app.base.formatting import format_value
+from app.base.formatting import format_value, insert_names, name_simulated
 from app.base.models import Tone
 from app.views.analytics.readings import Readings
 from chain.analytics.design import BY_DESIGN, HEALTH_GRADES, QUIET
@@ -86,7 +86,8 @@ def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict
     ]
     is_answered = diagnosis.probability is not None or bool(diagnosis.reasons)
     diagnosed = _list_diagnosed(readings, diagnosis) if is_answered else []
-    is_unknown = readings.analysis.simulation.world.consensus.traits.production is Production.UNKNOWN
+    world = readings.analysis.simulation.world
+    is_unknown = world.consensus.traits.production is Production.UNKNOWN
     unanswered = [] if is_answered or is_unknown else [Finding(diagnosis.sentence)]
     warnings = _list_warnings(readings)
     is_healthy = diagnosis.cause == HEALTHY
@@ -97,7 +98,7 @@ def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict
         findings = diagnosed + graded
         tone = "good"
     elif is_healthy:
-        unaware = f"The diagnosis model can't detect this from node n{diagnosis.node:02d} alone."
+        unaware = f"The diagnosis model can't detect this from node {name_simulated(world, diagnosis.node)} alone."
         findings = [*graded, Finding(unaware)]
     elif troubles:
         findings = [graded[0], *diagnosed, *graded[1:]]
@@ -121,12 +122,12 @@ def _judge_empty_chain(readings: Readings) -> NetworkVerdict:
 
 def _list_diagnosed(readings: Readings, diagnosis: Diagnosis) -> list[Finding]:
     """Return the diagnosis, whose sentence includes the first reason, and the other reasons."""
-    tree = readings.analysis.simulation.world.tree
+    world = readings.analysis.simulation.world
     reasons = [
-        Finding(reason.sentence, tuple(tree[Hash(bytes.fromhex(block.hash))] for block in reason.blocks))
+        Finding(reason.sentence, tuple(world.tree[Hash(bytes.fromhex(block.hash))] for block in reason.blocks))
         for reason in diagnosis.reasons
     ]
-    return [Finding(diagnosis.sentence, reasons[0].blocks if reasons else ()), *reasons[1:]]
+    return [Finding(insert_names(world, diagnosis.sentence), reasons[0].blocks if reasons else ()), *reasons[1:]]
 
 
 def _list_troubles(readings: Readings) -> list[Grade]:

@@ -23,6 +23,7 @@ from app.base.formatting import (
     name_node,
     plural,
     shorten_hash,
+    widen_for_names,
 )
 from app.base.glyphs import PAYMENT
 from app.base.models import Cell, Column, Explanation, NamedValue, Table
@@ -252,7 +253,7 @@ def build_nodes_table(world: World, key: Hash, arrival_us: Times, at_us: TimeUs,
     title = f"Nodes {np.count_nonzero(arrival_us <= at_us)}/{world.node_count}"
     return Table(
         title=title,
-        columns=_list_node_columns(at_us),
+        columns=widen_for_names(world, _list_node_columns(at_us), "node", "from"),
         items=order,
         build_row=build_row,
         name_entity=lambda node: Entity("node", node),
@@ -286,7 +287,7 @@ def _build_siblings_table(world: World, record: BlockRecord, at_us: TimeUs) -> T
     empty = f"No other block was found at height {record.height}"
     return Table(
         title=title,
-        columns=_SIBLING_COLUMNS,
+        columns=widen_for_names(world, _SIBLING_COLUMNS, "made by"),
         items=siblings,
         build_row=build_row,
         name_entity=lambda sibling: Entity("block", sibling.hash),

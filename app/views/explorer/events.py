@@ -4,7 +4,15 @@ from bisect import bisect_right
 from typing import Final
 
 from app.base.entities import Entity, Kind
-from app.base.formatting import format_clock, format_count, name_node, plural, shorten_hash
+from app.base.formatting import (
+    format_clock,
+    format_count,
+    insert_names,
+    name_node,
+    plural,
+    shorten_hash,
+    widen_for_names,
+)
 from app.base.models import Cell, Column, Explanation, NamedValue, Table
 from app.base.text import clean, clean_lines
 from app.run.address_holders import Holders
@@ -37,7 +45,7 @@ def build_event_list(simulation: Simulation, _holders: Holders, at_us: TimeUs) -
             Cell(record.kind.replace("-", " "), tone),  # type: ignore[arg-type]
             Cell(name_node(simulation.world, record.node) if record.node >= 0 else "all", "muted"),
             Cell(shorten_hash(record.subject) if record.subject else ""),
-            Cell(clean(record.describe(), 120), "muted"),
+            Cell(clean(insert_names(simulation.world, record.describe()), 120), "muted"),
         )
 
     fields = (
@@ -50,7 +58,7 @@ def build_event_list(simulation: Simulation, _holders: Holders, at_us: TimeUs) -
     newest_first = range(count - 1, -1, -1)
     table = Table(
         title=title,
-        columns=_EVENT_COLUMNS,
+        columns=widen_for_names(simulation.world, _EVENT_COLUMNS, "node"),
         items=newest_first,
         build_row=build_row,
         name_entity=lambda index: Entity("event", index),
@@ -73,7 +81,7 @@ def build_event_page(simulation: Simulation, _holders: Holders, index: int, at_u
     record = records[index]
     why = explain_event(simulation.world, index)
     title = record.kind.replace("-", " ")
-    rest = clean_lines(record.describe())
+    rest = clean_lines(insert_names(simulation.world, record.describe()))
     is_refusal = record.kind.startswith("refused")
     if record.kind.startswith("refused-"):
         fields = build_refused_fields(simulation.world, record, why.rule, why.text)
@@ -125,9 +133,9 @@ def explain_event(world: World, index: int) -> Explanation:
     """Return an explanation of a history record, for refusals the rule and its message."""
     record = world.history.records[index]
     title = record.kind.replace("-", " ")
-    rest = clean(record.describe(), 400)
+    rest = clean(insert_names(world, record.describe()), 400)
     if record.kind.startswith("refused-") and record.reason:
-        return Explanation(title, record.rule, (), clean(record.reason, 400))
+        return Explanation(title, record.rule, (), clean(insert_names(world, record.reason), 400))
     return Explanation(title, "", (), rest or f"At {format_clock(record.time_us)}.")
 
 

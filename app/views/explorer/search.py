@@ -23,6 +23,7 @@ from app.views.explorer.pages import LISTS
 from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput, describe_error
+from chain.names import fold_name
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.history import Record
 from chain.simulation.world import World
@@ -101,7 +102,7 @@ def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
     if height is not None and height > head.height:
         return f"There is no block #{height} at {moment}: the chain has reached #{head.height}."
     if node and int(node[1]) >= world.node_count:
-        return f"There is no node n{node[1]}: the nodes are n00 to {name_node(world, world.node_count - 1)}."
+        return f"There is no node n{node[1]}: the nodes are n00 to n{world.node_count - 1:02d}."
     if is_address(query) and not _HASH.fullmatch(query):
         try:
             decode_address(query)
@@ -175,8 +176,15 @@ def _find_nodes(world: World, _holders: Holders, query: str, at_us: TimeUs) -> l
     cities = [
         node for node, location in enumerate(world.network.places) if len(query) > 2 and query in location.city.lower()
     ]
-    nodes = [int(match[1])] if match and int(match[1]) < world.node_count else cities
+    matching = [*dict.fromkeys([*_find_named(world, query), *cities])]
+    nodes = [int(match[1])] if match and int(match[1]) < world.node_count else matching
     return [_build_node(world, node, at_us) for node in nodes[:MAX_RESULTS]]
+
+
+def _find_named(world: World, query: str) -> list[int]:
+    """Return the nodes whose names from the scenario contain a text."""
+    wanted = fold_name(query).removeprefix("@")
+    return [node for node, name in world.setup.node_names.names.items() if wanted in fold_name(name)]
 
 
 def _build_node(world: World, node: int, at_us: TimeUs) -> SearchResult:

@@ -9,6 +9,7 @@ from app.base.formatting import (
     name_maker,
     plural,
     shorten_hash,
+    widen_for_names,
 )
 from app.base.models import Cell, Column, NamedValue, Table
 from app.run.address_holders import Holders
@@ -66,7 +67,7 @@ def build_stale_blocks(simulation: Simulation, _holders: Holders, at_us: TimeUs)
     empty = "No stale blocks yet. Partition the network (Network, c) and let both halves find blocks"
     table = Table(
         title=f"Blocks {len(records)}",
-        columns=_STALE,
+        columns=widen_for_names(world, _STALE, "made by"),
         items=records,
         build_row=build_row,
         name_entity=lambda record: Entity("block", record.hash),

@@ -7,6 +7,7 @@ from app.base.formatting import (
     format_clock_seconds,
     format_coins,
     format_span,
+    insert_names,
     join_names,
     name_node,
     plural,
@@ -41,11 +42,11 @@ _ATTACK_NAMES: Final[dict[type, str]] = {
 
 def name_fault(world: World, command: c.Command) -> str:
     """Return a fault as it is typed, or else as its button says it."""
-    return write_fault(command) if isinstance(command, c.Fault) else name_command(world, command)
+    return insert_names(world, write_fault(command)) if isinstance(command, c.Fault) else name_command(world, command)
 
 
 def _name_step(world: World, step: FaultStep) -> str:
-    name = f"Heal {write_fault(step.ended.command)}" if step.ended else name_fault(world, step.command)
+    name = f"Heal {name_fault(world, step.ended.command)}" if step.ended else name_fault(world, step.command)
     return f"“{name}” at {format_clock_seconds(step.time_us)}"
 
 
@@ -111,7 +112,7 @@ def describe_comparison(world: World, comparison: Comparison, entries: Sequence[
         f"Applied from your run: {_list_steps(world, applied)}." if applied else "",
         describe_left_out(world, others),
         *_describe_late_faults(world, comparison),
-        *map(to_sentence, comparison.refusals),
+        *(to_sentence(insert_names(world, refusal)) for refusal in comparison.refusals),
         *list_caveats(comparison.list_scenarios(), comparison.until_us),
     )
     return join_sentences(*sentences)

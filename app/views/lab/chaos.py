@@ -10,7 +10,9 @@ import msgspec
 
 from app.base.formatting import to_sentence
 from app.run.commands.command_words import describe_command
-from app.run.futures.switching import ProtocolSwitch
+from app.run.differences import read_setup
+from app.run.futures.switching import ScenarioSwitch
+from app.run.new_run import set_protocol
 from app.run.sharing import write_line
 from app.views.lab.inspection.inspector import Inspector
 from app.views.lab.watchdog import stop_endless_calls
@@ -78,7 +80,7 @@ def run_batch(
 
 def switch_protocol(original: Simulation, protocol: str) -> Iterator[Simulation]:
     """Repeat a run as "Try another consensus" does, and yield the new run before and after each step."""
-    switch = ProtocolSwitch(original, protocol)
+    switch = ScenarioSwitch(original, set_protocol(read_setup(original), protocol))
     yield switch.simulation
     for _ in switch.iter_steps():
         yield switch.simulation

@@ -10,7 +10,6 @@ from typing import Any, Final, NamedTuple
 from app.base.commands import name_key
 from app.base.formatting import format_bytes, format_clock_seconds, join_names, name_node, plural
 from app.base.models import Bar, ComparedBar, ExperimentResult
-from app.run.address_holders import get_person_name
 from app.run.attacks import describe_attack, get_beginning
 from app.run.attacks.base import AttackStatus, get_share
 from app.run.commands.given_commands import iter_commands
@@ -142,7 +141,7 @@ def _build_reward_bars(world: World, since_us: TimeUs, at_us: TimeUs) -> tuple[B
     people = []
     if spent is not None:
         people = [spent.node] if spent.account else [spent.node, spent.victim]
-    notes = {person % world.node_count: get_person_name(person) for person in people}
+    notes = {person % world.node_count: world.setup.person_names.get(person) for person in people}
     attackers = sorted(map(int, {*list_dishonest(world, since_us), *list_dishonest(world, at_us)}))
     notes |= dict.fromkeys(attackers, "attacker")
     shares = sorted(earned.items(), key=lambda entry: (entry[0] not in notes, -entry[1], entry[0]))[:MAX_BARS]

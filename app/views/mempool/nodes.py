@@ -7,7 +7,7 @@ import numpy as np
 import numpy.typing as npt
 
 from app.base.entities import Entity
-from app.base.formatting import format_count, name_node
+from app.base.formatting import format_count, name_node, widen_for_names
 from app.base.models import Cell, Column, Table
 from app.run.blocks.heads import get_canonical, get_node_head
 from chain.consensus.block_tree import BlockRecord
@@ -122,7 +122,7 @@ def build_nodes_table(world: World, chosen: NodeId, at_us: TimeUs) -> Table[Diff
     title = f"Nodes · {differing} {verb}" if differing else "Nodes · all alike"
     return Table(
         title=title,
-        columns=_COLUMNS,
+        columns=widen_for_names(world, _COLUMNS, "node"),
         items=differences,
         build_row=build_row,
         name_entity=lambda difference: Entity("node", difference.node),

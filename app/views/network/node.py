@@ -24,6 +24,7 @@ from app.base.formatting import (
     name_node,
     plural,
     shorten_hash,
+    widen_for_names,
 )
 from app.base.glyphs import get_sparkline
 from app.base.models import Cell, Column, Explanation, Milestone, NamedValue, Table, Tone
@@ -78,7 +79,8 @@ class Peer(NamedTuple):
 def describe_node(world: World, node: int) -> str:
     """Return a node's name, location and role: ``n07 · Frankfurt · miner``."""
     location = world.network.places[node]
-    return f"{name_node(world, node)} · {location.city} · {describe_role(world, node)}"
+    number = f" (n{node:02d})" if node in world.setup.node_names.names else ""  # refusals and files have it
+    return f"{name_node(world, node)}{number} · {location.city} · {describe_role(world, node)}"
 
 
 def build_fields(
@@ -314,7 +316,7 @@ def build_peers_table(simulation: Simulation, node: int, at_us: TimeUs) -> Table
     peers = build_peers(simulation, node, at_us)
     return Table(
         title="Peers",
-        columns=_PEER_COLUMNS,
+        columns=widen_for_names(simulation.world, _PEER_COLUMNS, "peer"),
         items=peers,
         build_row=build_row,
         name_entity=lambda peer: Entity("node", peer.node),

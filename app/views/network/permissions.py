@@ -9,12 +9,21 @@ from typing import Final
 
 from app.base.commands import name_key
 from app.base.entities import Entity
-from app.base.formatting import format_clock, format_clock_seconds, name_node, plural, shorten_hash
+from app.base.formatting import (
+    format_clock,
+    format_clock_seconds,
+    insert_names,
+    name_node,
+    plural,
+    shorten_hash,
+    widen_for_names,
+)
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Table, Tone
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
 from app.run.blocks.private_network import explain_anchor
 from app.run.payments.signing import sign_action
+from app.run.typed_nodes import write_location_ids
 from chain.access import Access, Right
 from chain.consortium import build_members
 from chain.encoding import encode
@@ -135,14 +144,15 @@ def build_refusals(world: World, at_us: TimeUs) -> Table[Record]:
 
     def build_row(record: Record) -> tuple[Cell | str, ...]:
         node = name_node(world, record.node) if record.node >= 0 else "–"
-        return (format_clock(record.time_us), Cell(node, "strong"), Cell(record.rule, "bad"), record.reason)
+        reason = insert_names(world, record.reason)
+        return (format_clock(record.time_us), Cell(node, "strong"), Cell(record.rule, "bad"), reason)
 
     records = get_index(world).access_refusals
     refused = records[: bisect_right(records, at_us, key=lambda record: record.time_us)][::-1]
     empty = "No refusals yet"
     return Table(
         title="Refused",
-        columns=_REFUSAL_COLUMNS,
+        columns=widen_for_names(world, _REFUSAL_COLUMNS, "node"),
         items=refused,
         build_row=build_row,
         empty=empty,
@@ -183,7 +193,7 @@ def build_payloads(world: World, node: int, at_us: TimeUs) -> Table[PayloadRecor
     shared = [record for record in reversed(world.tables.payloads.records.values()) if record.shared_us <= at_us]
     return Table(
         f"Members only · seen by {name_node(world, node)}",
-        _PAYLOAD_COLUMNS,
+        widen_for_names(world, _PAYLOAD_COLUMNS, "from"),
         shared,
         build_row,
         empty="Members haven't shared anything yet",
@@ -288,5 +298,5 @@ def build_share(world: World, node: int, text: str, members: str) -> SharePayloa
         transaction=encode(signed),
         salt=payload.salt,
         content=payload.content,
-        members=find_nodes(world.network.places, members),
+        members=find_nodes(world.network.places, write_location_ids(world, members)),
     )

@@ -1,8 +1,10 @@
 """The figure of the consensus page: who takes part against the quorum, and each side if the network is split."""
 
 from collections.abc import Collection, Iterator, Mapping
+from functools import partial
 from typing import Final
 
+from app.base.formatting import name_simulated
 from app.figures.model import Pick, State
 from app.figures.tally import MAX_SEGMENTS, Column, Group, Line, Member, Segment, TallyFigure
 from app.run.faults.byzantine import list_dishonest
@@ -67,7 +69,7 @@ def _iter_members(board: Board, liars: Collection[int]) -> Iterator[Member]:
             state = "broken"
             note = "mute" if node in silent else "lies"  # a card may have only four cells
         percent = 1 if side.turnout.is_even else round(100 * held / side.turnout.total)
-        yield Member(str(node), f"n{node:02d}", state, amount=percent, unit="%", note=note)
+        yield Member(str(node), name_simulated(board.world, node), state, amount=percent, unit="%", note=note)
 
 
 def _iter_sides(board: Board, liars: Collection[int]) -> Iterator[Column]:
@@ -78,7 +80,7 @@ def _iter_sides(board: Board, liars: Collection[int]) -> Iterator[Column]:
             label=f"{name_side(board.world, side)}, at block {side.head.height}{_get_note(board, index)}",
             state=_judge(side),
             note=f"{_count(side, side.voters)}: {name_course(side)}",
-            segments=_stack(column, side, side.voters, liars),
+            segments=_stack(board, column, side, side.voters, liars),
             side="second" if index % 2 else "first",
             tags=(side.course,),
         )
@@ -91,9 +93,10 @@ def _iter_whole(board: Board, liars: Collection[int]) -> Iterator[Column]:
     uncounted = set(side.holdings).difference(side.voters)
     off = Group("off", "faded", _get_holdings(side, uncounted.difference(side.nodes)))
     unheard = Group("unheard", "faded", _get_holdings(side, uncounted.intersection(side.nodes)))
+    name = partial(name_simulated, board.world)
     absent = (
-        *unheard.stack("running", turnout.total, lambda _: "unheard"),
-        *off.stack("running", turnout.total, lambda _: "off"),
+        *unheard.stack("running", turnout.total, lambda _: "unheard", name),
+        *off.stack("running", turnout.total, lambda _: "off", name),
     )
     verb = "are heard" if turnout.holders_unheard else "are running"
     unit = "" if is_counted(turnout) else f", in % of the {turnout.resource}"
@@ -102,7 +105,7 @@ def _iter_whole(board: Board, liars: Collection[int]) -> Iterator[Column]:
         label=f"{name_holders(turnout).capitalize()} that {verb}{unit}{_get_note(board, 0)}",
         state=_judge(side),
         note=f"{_count(side, side.voters)}: {name_course(side)}",
-        segments=(*_stack("running", side, side.voters, liars), *absent),
+        segments=(*_stack(board, "running", side, side.voters, liars), *absent),
         tags=(side.course,),
     )
     if board.votes is not None:
@@ -114,7 +117,7 @@ def _iter_whole(board: Board, liars: Collection[int]) -> Iterator[Column]:
             label=board.votes.title,
             state="holds" if is_enough else "pending",
             note=f"{_count(side, voters)}: enough" if is_enough else f"{_count(side, voters)} so far",
-            segments=_stack("votes", side, voters, liars),
+            segments=_stack(board, "votes", side, voters, liars),
         )
     elif board.branch:
         yield _build_makers(board, side)
@@ -124,7 +127,8 @@ def _build_makers(board: Board, side: Side) -> Column:
     blocks = len(board.branch)
     nodes = sorted(board.made, key=lambda node: (-side.holdings.get(node, 0), node))
     groups = _split_large({node: board.made[node] for node in nodes}, blocks)
-    segments = (segment for group in groups for segment in group.stack("blocks", blocks, "{:g}".format))
+    name = partial(name_simulated, board.world)
+    segments = (segment for group in groups for segment in group.stack("blocks", blocks, "{:g}".format, name))
     heights = f"{board.branch[0].height} to {board.head.height}"
     label = f"Who made blocks {heights}" if blocks > 1 else "Who made the first block"
     return Column("blocks", label, "plain", f"{len(nodes)} of them", tuple(segments))
@@ -149,7 +153,9 @@ def _get_holdings(side: Side, nodes: Collection[int]) -> dict[int, float]:
     return {node: side.holdings[node] for node in sorted(nodes, key=lambda node: (-side.holdings[node], node))}
 
 
-def _stack(column: str, side: Side, nodes: Collection[int], liars: Collection[int]) -> tuple[Segment, ...]:
+def _stack(
+    board: Board, column: str, side: Side, nodes: Collection[int], liars: Collection[int]
+) -> tuple[Segment, ...]:
     total = side.turnout.total
     honest = _get_holdings(side, [node for node in nodes if node not in liars])
     lying = Group("liars", "broken", _get_holdings(side, [node for node in nodes if node in liars]))
@@ -158,7 +164,8 @@ def _stack(column: str, side: Side, nodes: Collection[int], liars: Collection[in
         return "" if is_counted(side.turnout) else f"{100 * amount / total:.0f}"
 
     groups = (*_split_large(honest, total), lying)
-    return tuple(segment for group in groups for segment in group.stack(column, total, format_share))
+    name = partial(name_simulated, board.world)
+    return tuple(segment for group in groups for segment in group.stack(column, total, format_share, name))
 
 
 def _split_large(amounts: Mapping[int, float], total: float) -> tuple[Group, ...]:

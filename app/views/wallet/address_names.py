@@ -5,10 +5,10 @@ from difflib import get_close_matches
 from functools import partial
 
 from app.base.storage.accounts import WalletAccount
-from app.run.address_holders import fold_name
 from app.run.contracts.names import suggesting_first
 from app.views.wallet.address_book import Contact
 from chain.errors import ChainroomError
+from chain.names import fold_name
 from chain.units import Address
 from chain.wallet.address import encode_address
 

@@ -8,12 +8,12 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import OtherUnit
 from app.base.text import clean
-from app.run.address_holders import fold_name
 from app.run.blocks.movements import read_transfer
 from app.run.payments.token_units import COIN_UNITS, are_alike, assign_units
 from app.run.payments.tokens import Token, read_holdings_after
 from app.run.payments.transaction_view import TransactionViews
 from chain.errors import ChainroomError
+from chain.names import fold_name
 from chain.units import COIN_SYMBOL, Address
 
 MAX: Final = "max"

@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from app.base.commands import name_key, name_keys
-from app.base.formatting import format_coins, parse_moment
+from app.base.formatting import format_coins, name_simulated, parse_moment
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import WalletLocked
 from app.base.text import clean
@@ -108,7 +108,7 @@ class Payments:
         """Say so if the wallet has had to change its node, since the other one may be on another side."""
         if self._node is not None or not self.node:
             return ""
-        return f"n00 is off, so this is n{self.node:02d}'s view."
+        return f"{name_simulated(self.world, 0)} is off, so this is {name_simulated(self.world, self.node)}'s view."
 
     def compute_account(self, address: Address, most: int = MAX_SHOWN) -> AccountView:
         """Return an address's balance and newest payments as the wallet's node sees them."""

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 
+from app.base.formatting import name_simulated
 from app.run.address_holders import Holders
 from app.run.blocks.index import get_index
 from app.run.contracts.names import NamingHolders
@@ -55,6 +56,6 @@ def _warn_of_rival(payments: Payments, sender: Address, transaction: Transaction
     for rival in get_index(payments.world).get_sent(sender, transaction.nonce):
         is_unheard = rival.submitted_us <= views.at_us < rival.spread.arrival[payments.node]
         if is_unheard and views.get(rival).is_waiting:
-            earlier = f"Your payment through n{rival.origin:02d} has the same nonce"
+            earlier = f"Your payment through {name_simulated(payments.world, rival.origin)} has the same nonce"
             return [SigningWarning("loss", f"{earlier}, so only one of the two can be paid.")]
     return []

@@ -5,8 +5,8 @@ import re
 
 import pytest
 
-from app.cli.idle_keys import find_idle_keys
 from app.cli.sources import read_scenario
+from app.run.protocols.idle_keys import find_idle_keys
 from chain.consensus.registry import PROTOCOLS
 from chain.consensus.traits import Production
 from chain.lab.compare import compute_score

@@ -8,8 +8,9 @@ import pytest
 from app.base.storage.saves import Saves
 from app.course.catalogue import find_lessons
 from app.run.actions.language import find_address
-from app.run.address_holders import FIRST_NAMES, MARK
+from app.run.address_holders import MARK
 from app.server.authentication import Authenticator
+from chain.names import FIRST_NAMES
 from tests.app.server.class_driver import Class
 from tests.helpers.class_rooms import open_room
 

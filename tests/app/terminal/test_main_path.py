@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from app.timeline.race import name_protocol
+from app.run.differences import name_protocol
 from chain.consensus.registry import PROTOCOLS
 from tests.helpers.newcomer import RIGHT, Clicker, Newcomer, Typist
 from tests.helpers.real_terminal import Terminal, read_words

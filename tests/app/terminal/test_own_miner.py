@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from app.run.futures.switching import ProtocolSwitch
+from app.run.futures.switching import ScenarioSwitch
+from app.run.new_run import set_protocol
 from app.run.protocols.own_miner import describe_prospects, find_starting_rate, warn_of_split
 from app.run.session import Session
 from app.run.sharing import is_reproduced, write_line
@@ -128,7 +129,7 @@ def test_it_is_shared_and_carried_over_to_other_miners_only(protocol: str, notes
         run.submit(c.SetPayee(0, address))
     run.run_until("5s")
     assert is_reproduced(write_line(run, run.now_us), run)
-    switch = ProtocolSwitch(run, protocol)
+    switch = ScenarioSwitch(run, set_protocol(run.scenario, protocol))
     list(switch.iter_steps())
     assert sum("no longer go to your wallet" in note for note in switch.notes) == notes
     assert (ACCOUNT in switch.simulation.world.tables.proposers) == (not notes)

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from app.run.address_holders import Holders
 from app.run.faults.syntax import parse_fault
 from app.run.futures.payment_comparison import compare_runs
-from app.run.futures.switching import ProtocolSwitch
+from app.run.futures.switching import ScenarioSwitch
 from app.run.new_run import set_protocol
 from app.run.payments.signing import sign_action
 from app.run.payments.transaction_view import TransactionViews
@@ -59,7 +59,7 @@ def play(*, coins=5, is_cut=False, is_healed=True):
 
 
 def switch_to(run, protocol):
-    switch = ProtocolSwitch(run, protocol, [USER.address])
+    switch = ScenarioSwitch(run, set_protocol(run.scenario, protocol), [USER.address])
     list(switch.iter_steps())
     return switch.simulation
 

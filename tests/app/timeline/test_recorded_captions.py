@@ -10,11 +10,12 @@ import pytest
 from app.base.storage.saves import Saves
 from app.course.conditions import evaluate
 from app.course.probe import Probe
-from app.run.address_holders import Holders, get_person_name
+from app.run.address_holders import Holders
 from app.terminal.widgets.caption_bar import CaptionBar
 from app.views.contracts.reader import ContractReader
 from app.views.contracts.stories import list_applications
 from chain.economy.applications.lending import FACTOR, THRESHOLD
+from chain.names import FIRST_NAMES
 from chain.replay import Replay
 from chain.simulation.anchoring import get_anchoring
 from chain.theory.lending import WAD
@@ -24,7 +25,7 @@ from tests.helpers.caption_walk import list_flaws, read_screen, walk_captions
 
 SAVES = Path(__file__).parents[3] / "saves"
 VIEWS = ("network", "chain", "mempool", "contracts")
-PEOPLE = [get_person_name(rank) for rank in range(24)]
+PEOPLE = FIRST_NAMES[:24]
 THINGS = (
     "anchor", "authority", "bakery", "base fee", "batch", "borrower", "collateral", "computing power", "confirmation",
     "conflicting", "deliver", "deposit", "difficulty", "farm", "final", "fork", "founder", "goal", "invalid", "lots",

@@ -63,6 +63,7 @@ ROUTES = {
 
 _UNDOING = Unplayed("In a lesson, it undoes a step by branching, as B does")
 _MENU = Unplayed("The menu offers other protocols, as run.switch does")
+_WHAT_IF = Unplayed("It replays the run as run.switch does")
 KEYS = {
     "key app.quit": "quit_window",
     "key run.bookmark": "write_caption",
@@ -81,6 +82,8 @@ KEYS = {
 }
 
 DIALOGS = {
+    "terminal.timeline.new_run:NewRunScreen.on_unmount": _WHAT_IF,
+    "terminal.timeline.nodes_and_plan:ask_node_change": _WHAT_IF,
     "terminal.application:ChainroomApp.on_mount": "open_window quit_window",
     "terminal.application:ChainroomApp.on_unmount": Unplayed("After a crash, it only adds a line to the journal"),
     "terminal.shell.run_screen:RunScreen.action_branch": "branch",

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from app.base.entities import Entity
-from app.base.formatting import plural
+from app.base.formatting import insert_names, name_simulated, plural
 from app.base.models import Choice
 from app.base.search import Terms, search
 from app.run.address_holders import find_people
@@ -73,7 +73,7 @@ class FaultDialog(ChoiceDialog):
         except InvalidInput as error:
             return found or ([Choice("", explain_mistake(error))] if self._fault_name else [])
         try:
-            check_place(world.network.places, fault.get_where() or "half")
+            check_location(world, fault)
         except InvalidInput as error:
             return found or [Choice("", explain_mistake(error))]
         own = build_choice(world, fault)
@@ -96,6 +96,11 @@ class FaultDialog(ChoiceDialog):
         if choice.key.partition(" ")[0] not in FAULTS:
             return choice.detail
         return preview_fault(self.app.world, parse_fault(choice.key))
+
+
+def check_location(world: World, fault: Fault) -> None:
+    """Raise InvalidInput unless the run has a fault's location."""
+    check_place(world.network.places, fault.get_where() or "half", [*world.setup.node_names.names.values()])
 
 
 def ask_fault(app: Program) -> None:
@@ -192,12 +197,13 @@ def _build_cures(app: Program) -> list[Choice]:
     world = app.world
     active = find_faults(world, app.run_shown.now_us)
     choices = [
-        Choice(f"{HEAL}{fault.number}", f"Heal {write_fault(fault.command)}", "end this fault") for fault in active
+        Choice(f"{HEAL}{fault.number}", insert_names(world, f"Heal {write_fault(fault.command)}"), "end this fault")
+        for fault in active
     ]
     if active or has_manual_faults(app.run_shown):
         choices.append(Choice(HEAL_ALL, "Heal everything", "end all faults and restore every link"))
     if attackers := sorted({get_node(ending) for ending in list_endings(world)} - {-1}):
-        names = " ".join(f"n{attacker:02d}" for attacker in attackers)
+        names = " ".join(name_simulated(world, attacker) for attacker in attackers)
         detail = f"{names} will behave honestly again, and any change in hash rate will be undone."
         choices.append(Choice(HONEST, "End the attack", "the attackers turn honest", more="heal, undo", detail=detail))
     return choices
@@ -213,7 +219,7 @@ def start_fault(app: Program, text: str | None) -> None:
     elif text:
         is_heal = text.startswith(HEAL)
         number = text.removeprefix(HEAL)
-        command = Heal(int(number)) if is_heal else parse_fault(text)
+        command = Heal(int(number)) if is_heal else parse_fault(find_people(app.world, text))
         if app.submit(command) and (caveat := _describe_caveat(app.world, command)):
             app.show_notice(caveat, "warning", lasts_s=20)
 

@@ -12,6 +12,7 @@ from textual.app import ComposeResult
 from textual.containers import Horizontal
 
 from app.base.entities import Entity
+from app.base.formatting import insert_names
 from app.run.faults.syntax import write_fault
 from app.run.session import Session
 from app.terminal.shell.bindings import get_bindings
@@ -119,7 +120,10 @@ class NetworkView(Panels, View):
         session = self.app.run_shown
         faults = find_faults(session.simulation.world, session.cursor_us)
         title = " · ".join(("Network", *(write_fault(fault.command) for fault in faults)))
-        return [Panel(self._map, title), Panel(self._panel, describe_node(session.simulation.world, self.get_node()))]
+        return [
+            Panel(self._map, insert_names(session.simulation.world, title)),
+            Panel(self._panel, describe_node(session.simulation.world, self.get_node())),
+        ]
 
     def fold(self) -> None:
         """Show the map's layout in its border."""

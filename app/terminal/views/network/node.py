@@ -162,6 +162,10 @@ class NodePage(Choosing, RunScreen):
         if self.app.submit(c.MineBlock(self.node)):
             self.renew()
 
+    def action_edit(self) -> None:
+        """Open the node's form."""
+        self.app.action_page("timeline.nodes_and_plan:ask_node_change", self.node)
+
     def action_turn(self, step: int) -> None:
         """Switch to the next or previous node."""
         self.node = (self.node + step) % self.app.world.node_count

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.run.futures.payment_comparison import compare_runs
-from app.run.futures.switching import ProtocolSwitch
+from app.run.futures.switching import ScenarioSwitch
 from app.run.new_run import set_protocol
 from app.run.payments.signing import sign, sign_action
 from app.run.protocols.finality import is_never_final
@@ -68,8 +68,8 @@ def pay(protocol: str, wait_s: int = 0, traffic: str = "0.1") -> Simulation:
     return run
 
 
-def switch(run: Simulation, protocol: str, *, has_key: bool = True) -> ProtocolSwitch:
-    replay = ProtocolSwitch(run, protocol, [USER.address], sign_again if has_key else None)
+def switch(run: Simulation, protocol: str, *, has_key: bool = True) -> ScenarioSwitch:
+    replay = ScenarioSwitch(run, set_protocol(run.scenario, protocol), [USER.address], sign_again if has_key else None)
     list(replay.iter_steps())
     return replay
 
@@ -135,7 +135,7 @@ def test_signs_again_if_the_base_fee_is_higher() -> None:
     original = pay("proof-of-work", wait_s=90)
     assert any("signed again" in note for note in switch(original, "raft").notes)
     without_key = switch(original, "raft", has_key=False)
-    assert any("had to wait up to" in note for note in without_key.notes)
+    assert any("had to wait for a lower base fee" in note for note in without_key.notes)
 
 
 def test_the_faucet_replaces_coins_that_came_from_mining() -> None:
@@ -210,7 +210,7 @@ async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, 
         await app.wait_until(lambda: "Fees are higher" in app.get_text())
         await pilot.pause()
         await pilot.press(*PASSWORD, "enter")
-        await app.wait_until(lambda: "1 transaction had to be signed" in app.get_text())
+        await app.wait_until(lambda: "CR” was signed again" in app.get_text())
         await pilot.pause()
         await pilot.press("w")
         await app.wait_until(lambda: "Maya signed it" in app.get_text())

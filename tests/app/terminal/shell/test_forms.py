@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from rich.style import Style
 from textual import events
+from textual.geometry import Size
 from textual.widget import Widget
 from textual.widgets import Button, Input, OptionList, Select, TextArea
 
@@ -25,12 +26,16 @@ from app.course.syllabus import read_units
 from app.course.view import ResultView, SummaryView
 from app.run.address_holders import Holders
 from app.run.futures.payment_comparison import RunCourse
+from app.run.saves.starting import read_shipped_scenario
+from app.run.setups.nodes import NodeEditor
 from app.terminal.course.course_map import CourseMap, UnitDialog
 from app.terminal.course.questions import GuessDialog, SummaryDialog
 from app.terminal.course.welcome import FirstRunScreen
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton
 from app.terminal.timeline.new_run import NewRunScreen
+from app.terminal.timeline.nodes_and_plan import Draft as SetupDraft
+from app.terminal.timeline.nodes_and_plan import LineDialog, NodeDialog, PlanDialog, build_node_form
 from app.terminal.timeline.protocol_comparison import RaceDialog, RaceForm
 from app.terminal.timeline.run_list import OpenDialog
 from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
@@ -83,7 +88,7 @@ class World:
     def race(self) -> RaceDialog:
         run = self.program.session.simulation
         race = Race([RunCourse(run.now_us, run, {})] * 2, Holders(run.world), may_pair=False)
-        return RaceDialog(RaceForm(race, ["A note."], "M", 80, is_tour=False))
+        return RaceDialog(RaceForm(race, ["A note."], "M", Size(80, 24), is_tour=False))
 
     def propose(self) -> ProposalDialog:
         assert self.account.public_key is not None
@@ -93,6 +98,7 @@ class World:
         return ProposalDialog(self.program, proposal, ["Maya", "Otto"], False)
 
 
+CAFE = NodeEditor(read_shipped_scenario("cafe"), 1)
 RESULT = ResultView("Which?", ("This", "That"), right=0, own=1, reveal="This one.")
 DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "account": lambda given: AccountDialog(given.wallets),
@@ -106,6 +112,9 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "manual": lambda _: ManualContents(),
     "name": lambda _: NameDialog("Save", "A name.", "run", lambda _: "no"),
     "new run": lambda _: NewRunScreen(),
+    "node": lambda _: NodeDialog(build_node_form(CAFE, 0, "Edit n00", "OK", lambda scenario: scenario)),
+    "plan": lambda _: PlanDialog(SetupDraft(CAFE.scenario), 1, [("Begin", "ctrl+s")], 0),
+    "planned line": lambda _: LineDialog(CAFE, None),
     "open": lambda _: OpenDialog(),
     "parting": lambda _: PartingDialog(),
     "proposal": World.propose,

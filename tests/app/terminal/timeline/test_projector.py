@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
+from app.run.names import name_origin
 from app.run.new_run import set_protocol
 from app.run.saves.journal import find_journal, read_writer
 from app.run.saves.saving import save_session
@@ -148,7 +149,7 @@ def test_a_copied_caption_keeps_its_protocol_when_the_original_is_edited():
     future = Session(build(set_protocol(scenario, "raft"), 5), parent=original)
     future.bookmarks.replace_all(original.bookmarks)
     original.bookmarks.replace(caption, replace(caption, name="Both go on", note="Ask why"))
-    assert future.list_protocols() == original.list_protocols()
+    assert name_origin(future, caption) == "Proof of Work"
 
 
 async def test_an_added_caption_follows_the_edited_one_also_in_the_save(tmp_path):

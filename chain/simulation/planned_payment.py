@@ -1,0 +1,56 @@
+"""A payment that a scenario plans between its people. It is signed in the run, so it works under any seed."""
+
+from typing import Final
+
+from msgspec import field
+
+from chain.access import Right
+from chain.errors import CommandRefused
+from chain.ledger.actions import Transfer
+from chain.simulation.command_base import AtNode
+from chain.simulation.double_spend_attack import get_people
+from chain.simulation.world import World
+from chain.units import NodeId, parse_amount
+from chain.wallet.address import decode_address
+
+LAST_PERSON: Final = -1
+OWN_NODE: Final = -1
+TIP_PER_GAS: Final = 60
+MAX_UNDER_WAY: Final = 1024
+
+
+class Pay(AtNode, frozen=True, kw_only=True, omit_defaults=True):
+    """Make a person pay coins to another or to an address, through their own node unless another is given."""
+
+    node: int = OWN_NODE
+    payer: int = field(name="from")
+    """A rank among the people."""
+    to: int | str
+    """A rank, or an address."""
+    coins: str
+    """A decimal number. The units depend on the ledger."""
+
+
+def get_rank(person: int, people: int) -> int:
+    """Return the rank of a person in a ``Pay``."""
+    return people - 1 if person == LAST_PERSON else person
+
+
+def read_planned(world: World, payment: Pay) -> Transfer:
+    """Return what a planned payment transfers."""
+    people = get_people(world)
+    address = decode_address(payment.to) if isinstance(payment.to, str) else people[payment.to].address
+    return Transfer(address, parse_amount(payment.coins, world.setup.ledger.decimals))
+
+
+def make_payment(world: World, payment: Pay) -> None:
+    """Sign a planned payment and submit it. Raises CommandRefused."""
+    payer = get_people(world)[payment.payer]
+    node = NodeId(payment.node)
+    signed = world.sign_for_command(payer, node, read_planned(world, payment), TIP_PER_GAS, MAX_UNDER_WAY)
+    if signed is None:
+        raise CommandRefused("command/pay", f"the payer can't afford {payment.coins} coins and the fee")
+    world.record_command(payment)
+    is_refused = world.submit_transaction(node, signed) is None
+    if is_refused and not world.access.is_allowed(Right.SEND, signed.sender, world.now_us):
+        payer.forget_last()  # refused permanently, so reuse the nonce
