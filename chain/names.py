@@ -18,6 +18,8 @@ NAME_CELLS: Final = 12
 """Maximum width of a name, which is what tables and the map show."""
 YOU: Final = "you"
 """In a planned payment, the last of the people."""
+MINER_MARK: Final = " (miner)"
+"""After a node's name, it stands for the address of the node's rewards."""
 FIRST_NAMES: Final = (
     "Omar", "Ines", "Kenji", "Amara", "Lars", "Priya", "Mateo", "Yara", "Noah", "Zuri", "Elif", "Hugo",
     "Mei", "Tariq", "Sofia", "Kofi", "Ana", "Ravi", "Freya", "Diego", "Aiko", "Malik", "Clara", "Tomas",
@@ -66,6 +68,12 @@ def check_name(name: str, *, is_node: bool) -> None:
     raise InvalidInput("name", name, allowed)
 
 
+def read_id(word: object) -> int | None:
+    """Return the node that an ID such as ``n05`` stands for."""
+    found = _ID.fullmatch(word) if isinstance(word, str) else None
+    return None if found is None else int(found[1])
+
+
 def _count_cells(text: str) -> int:
     letters = (letter for letter in text if unicodedata.category(letter) not in ("Mn", "Me"))
     return sum(2 if unicodedata.east_asian_width(letter) in "WF" else 1 for letter in letters)
@@ -99,6 +107,13 @@ class NodeNames:
         ids = f"n00 to n{self.node_count - 1:02d}"
         sentence = f"There is no node called '{format_value(word)}'. {_offer(word, [*self.names.values()], ids)}"
         raise InvalidInput("node", word, f"a node's name, or {ids}", sentence=sentence)
+
+    def find_miner(self, word: str) -> int | None:
+        """Return the node whose reward address a word stands for, as ``n05`` and ``Mallory (miner)`` do."""
+        folded = fold_name(word)
+        name = folded.removesuffix(MINER_MARK)
+        is_miner = _ID.fullmatch(name) or name != folded
+        return self.find(name) if is_miner else None
 
     def write_ids(self, text: str) -> str:
         """Replace the names in a fault's location by IDs: ``Mallory-europe`` becomes ``n03-europe``."""

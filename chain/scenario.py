@@ -23,7 +23,7 @@ from chain.economy.application_parameters import ApplicationParameters, build_ap
 from chain.economy.traffic import People, Sharing, TrafficParameters, build_signers
 from chain.errors import InvalidInput, InvalidScenario
 from chain.ledger.parameters import LedgerParameters
-from chain.names import NodeNames, PersonNames, check_name, fold_name
+from chain.names import NodeNames, PersonNames, check_name, fold_name, read_id
 from chain.network.parameters import MAX_NODES, NetworkParameters
 from chain.network.placement import build_places, check_place
 from chain.randomness import draw_below, draw_bytes, draw_normal
@@ -348,13 +348,17 @@ def _check_event(reader: TomlReader, key: str, event: EventParameters, scenario:
     for name in ("node", "other"):
         with reader.within(key):
             node = getattr(event.command, name, 0)
-            if not (isinstance(event.command, Pay) and node == OWN_NODE):
+            is_payers_own = node == OWN_NODE and hasattr(event.command, "payer")  # one with a mistake is no ``Pay``
+            if not is_payers_own:
                 check_node(name, node, scenario.network.nodes)
     with reader.within(key):
         _check_fault(event.command, scenario)
         if isinstance(event.command, Pay):
             _check_party("from", event.command.payer, scenario.traffic.people)
-            _check_party("to", event.command.to, scenario.traffic.people)
+            if (miner := read_id(event.command.to)) is None:
+                _check_party("to", event.command.to, scenario.traffic.people)
+            else:
+                check_node("to", miner, scenario.network.nodes)
 
 
 def _check_party(key: str, party: int | str, people: int) -> None:

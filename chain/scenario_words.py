@@ -57,6 +57,8 @@ def read_words(reader: TomlReader, table: dict[str, Any], defaults: Mapping[str,
         find = partial(_resolve, reader, "network.edges", nodes.find)
         edges = map_values(edges, find)
         changed["network"] = network | {"edges": edges if reader.is_valid("network.edges") else []}
+    if isinstance(entries := table.get("node"), list | tuple):
+        changed["node"] = [*map(_drop_percent_sign, entries)]
     if isinstance(events := table.get("event"), list | tuple):
         words = _EventWords(reader, nodes, people, _get_number(ledger, "decimals", defaults))
         changed["event"] = [words.read(f"event[{number}]", event) for number, event in enumerate(events)]
@@ -73,6 +75,11 @@ def _name_payers(given: list[str], nodes: NodeNames, events: Any, people_count: 
         if fold_name(name) in wanted and node < people_count and not names.get(node):
             names[node] = name
     return [names.get(rank, "") for rank in range(max(names, default=-1) + 1)]
+
+
+def _drop_percent_sign(entry: Any) -> Any:
+    share = entry.get("share") if isinstance(entry, dict) else None
+    return entry | {"share": share.rstrip("% ")} if isinstance(share, str) else entry
 
 
 def _get_table(table: dict[str, Any], key: str) -> dict[str, Any]:
@@ -135,7 +142,8 @@ class _EventWords:
         if name == "where" and isinstance(value, str):
             return self._nodes.write_ids(value)
         if kind == "pay" and name in PERSON_KEYS[kind]:
-            return resolve(partial(find_party, self._people, may_be_address=name == "to"), value)
+            find = partial(find_payee, self._nodes) if name == "to" else find_payer
+            return resolve(partial(find, self._people), value)
         if name in PERSON_KEYS.get(kind, ()):
             return resolve(self._people.find, value)
         if (kind, name) == ("pay", "coins"):
@@ -148,13 +156,21 @@ class _EventWords:
         return value
 
 
-def find_party(people: PersonNames, word: str, *, may_be_address: bool) -> int | str:
-    """Return what ``Pay`` has for a name, ``you`` or an address. Raises InvalidInput."""
-    if fold_name(word) == YOU:
-        return LAST_PERSON
-    if may_be_address and is_address(word):
+def find_payer(people: PersonNames, word: str) -> int:
+    """Return what ``Pay`` has for a name or ``you``. Raises InvalidInput."""
+    return LAST_PERSON if fold_name(word) == YOU else people.find(word)
+
+
+def find_payee(nodes: NodeNames, people: PersonNames, word: str) -> int | str:
+    """Return the same, also for an address or a miner."""
+    if is_address(word):
         return encode_address(decode_address(word))
-    return people.find(word)
+    try:
+        return find_payer(people, word)
+    except InvalidInput:
+        if (miner := nodes.find_miner(word)) is None:
+            raise
+    return f"n{miner:02d}"
 
 
 def read_coins(value: Any, decimals: int) -> str:

@@ -81,9 +81,9 @@ Removing any but the last nodes needs a new run.
   matter. A name is one word that fits 12 cells, and isn't a number, a region or a word that faults use, such as `half`.
   Renaming changes nothing that happens, so the digest stays the same. In a class, a participant's name wins.
 - **A person** is given by name in `pay`, also by a built-in one such as `Omar`. A node's name goes to its person, if
-  they have no given one. `you` is the last of them, and `to` may be an address. The first person pays through node 0,
-  the second through node 1, and so on, unless the event has a `node`. A payment is refused if that node is off, or if
-  the person lacks the coins.
+  they have no given one. `you` is the last of them. `to` may also be an address, or that of a node's rewards, as in
+  `"n05"` or `"Mallory (miner)"`. The first person pays through node 0, the second through node 1, and so on, unless
+  the event has a `node`. A payment is refused if that node is off, or if the person lacks the coins.
 - **`coins` counts coins**, as in `12` or `0.5`. **A bare `amount` counts units**, of which a coin has 10⁹, or 10¹⁸ with
   `ledger.decimals = 18`; stake always has 10⁹. Write `amount = "20 CR"` to give it in coins.
 - **A `share`** is of both hash rate and stake, so it survives a change of protocol. Where each validator has one vote,

@@ -23,7 +23,7 @@ from chain.economy.traffic import People
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters
-from chain.names import fold_name
+from chain.names import MINER_MARK, fold_name
 from chain.simulation.world import World
 from chain.units import COIN_DECIMALS, Address, Hash
 from chain.wallet.address import encode_address, encode_ethereum_address, shorten_address
@@ -48,7 +48,6 @@ ZERO_NAME: Final = "zero address"
 _SIMULATED_NAME: Final = re.compile(rf"n\d\d+|faucet|{ZERO_NAME}", re.IGNORECASE)
 NO_KINDS: Final[Mapping[Address, HolderKind]] = {}
 MARK: Final = " (simulated)"
-_MINER_MARK: Final = " (miner)"
 
 
 class Holder(NamedTuple):
@@ -131,7 +130,7 @@ def _name_miners(world: World, holders: Mapping[Address, Holder]) -> dict[Addres
     for node, name in world.setup.node_names.names.items():
         address = world.setup.proposers[node]
         if holders[address].kind == "miner":
-            miners[address] = Holder(name + _MINER_MARK if fold_name(name) in taken else name, "miner")
+            miners[address] = Holder(name + MINER_MARK if fold_name(name) in taken else name, "miner")
     return miners
 
 
@@ -139,7 +138,7 @@ def _list_given_names(world: World) -> frozenset[str]:
     """Return the names that the scenario has chosen for nodes, their reward addresses and people, folded."""
     nodes = world.setup.node_names.names.values()
     people = (name for actor in world.actors if isinstance(actor, People) for name in actor.parameters.names if name)
-    return frozenset(map(fold_name, (*nodes, *(name + _MINER_MARK for name in nodes), *people)))
+    return frozenset(map(fold_name, (*nodes, *(name + MINER_MARK for name in nodes), *people)))
 
 
 _named = per_world(list[tuple[object, dict[Address, str]]])

@@ -25,6 +25,8 @@ NOT_OF_SETUP: Final = (
 NAME_CELLS: Final = 18
 _VALUE_CELLS: Final = 12
 NAMES: Final = "names"
+_OLD_AND_NEW: Final = ("old", "new")
+"""The values of what is too long to be shown."""
 _OWN_WORDS: Final = ("consensus", "node", "event", "traffic.names", "network.delay_model", "network.delay_us")
 """The keys and tables that aren't compared as they are stored."""
 _DRAWING_KEYS: Final = tuple(
@@ -54,6 +56,8 @@ class Difference(NamedTuple):
         return f"{self.label} {self.values[side]}" if self.values[side] else ""
 
     def __str__(self) -> str:
+        if self.values == _OLD_AND_NEW:
+            return self.label
         return f"{self.label} {' → '.join(filter(None, self.values))}"
 
 
@@ -99,7 +103,7 @@ def list_differences(one: Scenario, other: Scenario) -> list[Difference]:
     if one.event != other.event:
         found.append(Difference("events", _count_apart(one.event, other.event, "0")))
     if _list_names(one) != _list_names(other):
-        found.append(Difference(NAMES, ("old", "new")))
+        found.append(Difference(NAMES, _OLD_AND_NEW))
     if ours[PROTOCOL] == theirs[PROTOCOL]:
         return found
     return [Difference(PROTOCOL, (name_protocol(ours[PROTOCOL]), name_protocol(theirs[PROTOCOL]))), *found]
@@ -107,7 +111,7 @@ def list_differences(one: Scenario, other: Scenario) -> list[Difference]:
 
 def _count_apart(one: Sized, other: Sized, none: str) -> tuple[str, str]:
     """Return words for two different lists: their lengths, if those differ too."""
-    return ("old", "new") if len(one) == len(other) else (str(len(one) or none), str(len(other) or none))
+    return _OLD_AND_NEW if len(one) == len(other) else (str(len(one) or none), str(len(other) or none))
 
 
 def _list_names(scenario: Scenario) -> tuple[object, ...]:

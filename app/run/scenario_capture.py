@@ -18,7 +18,7 @@ from app.run.differences import read_setup
 from app.run.faults.fault_words import is_link
 from app.run.payments.planned import PlannedPayments
 from app.run.saves.starting import forget_chain, list_scenarios
-from app.run.scenario_writing import write_scenario, write_span
+from app.run.scenario_writing import explain_you, write_scenario, write_span
 from chain.consortium import merge_public_table
 from chain.network.parameters import NetworkParameters
 from chain.network.placement import SLUGS, build_places
@@ -80,7 +80,10 @@ def capture_scenario(run: Simulation, own: Collection[Address] = (), captions: i
     scenario = _pin_network(run, _read_own_setup(run), by_hand, notes)
     scenario = _add_events(run, scenario, by_hand)
     paid = [event.command for event in by_hand if isinstance(event.command, Pay)]
-    scenario = _raise_savings(_keep_you_apart(scenario, paid, notes), paid, notes)
+    if any(LAST_PERSON in (payment.payer, payment.to) for payment in paid):
+        scenario = _keep_you_apart(scenario, notes)
+        notes.append(explain_you(scenario))
+    scenario = _raise_savings(scenario, paid, notes)
     return Capture(scenario, _describe_left_out(+left_out), notes)
 
 
@@ -205,10 +208,8 @@ def _names_region(where: str) -> bool:
     return any(region.lower() in words or slug.split("-")[-1] in words for slug, region in SLUGS.items())
 
 
-def _keep_you_apart(scenario: Scenario, paid: Sequence[Pay], notes: list[str]) -> Scenario:
+def _keep_you_apart(scenario: Scenario, notes: list[str]) -> Scenario:
     """Add a person for the wallet if the last one, who would be ``you``, has a part of their own."""
-    if not any(LAST_PERSON in (payment.payer, payment.to) for payment in paid):
-        return scenario
     traffic = scenario.traffic
     last = traffic.people - 1
     is_named = any(traffic.names[last:])

@@ -14,9 +14,9 @@ from msgspec.structs import fields, replace
 from app.run.saves.starting import forget_chain
 from app.run.toml_layout import write_toml
 from chain.consensus.registry import PROTOCOLS
-from chain.names import YOU, NodeNames, PersonNames
+from chain.names import MINER_MARK, YOU, NodeNames, PersonNames, read_id
 from chain.scenario import EventParameters, Scenario, get_consensus_parameters, read_names
-from chain.scenario_words import PERSON_KEYS, map_nodes, map_values
+from chain.scenario_words import PERSON_KEYS, find_payee, map_nodes, map_values
 from chain.simulation.planned_payment import LAST_PERSON
 from chain.units import SECOND, Span
 
@@ -99,8 +99,7 @@ def _write_event(event: EventParameters, nodes: NodeNames, people: PersonNames) 
     kind = str(event.command.__struct_config__.tag)
     values = map_nodes(_read_changes(event.command), partial(_name_node, nodes), partial(_name_location, nodes))
     for key in PERSON_KEYS.get(kind, ()):
-        is_you = kind == "pay" and values[key] == LAST_PERSON
-        values[key] = YOU if is_you else _name_person(people, values[key])
+        values[key] = name_party(nodes, people, values[key]) if kind == "pay" else _name_person(people, values[key])
     if "coins" in values and kind == "pay":
         values["coins"] = _write_coins(values["coins"])
     if event.amount:
@@ -125,6 +124,20 @@ def _name_location(nodes: NodeNames, where: str) -> str:
     """Two names may together be a region's, as in ``North America``."""
     named = nodes.write_names(where)
     return named if nodes.write_ids(named) == where else where
+
+
+def explain_you(scenario: Scenario) -> str:
+    """Return who ``you`` is in a scenario's payments."""
+    people = read_names(scenario)[1]
+    return f"“{YOU}” is the last of the people, whom the screens call {people.get(people.count - 1)}."
+
+
+def name_party(nodes: NodeNames, people: PersonNames, party: int | str) -> int | str:
+    """Return the word for one who pays or is paid in a planned payment."""
+    if (miner := read_id(party)) in nodes.names:
+        word = nodes.names[miner] + MINER_MARK
+        return word if find_payee(nodes, people, word) == party else party  # a person may be called that
+    return YOU if party == LAST_PERSON else _name_person(people, party)
 
 
 def _name_person(people: PersonNames, person: int | str) -> int | str:

@@ -1,16 +1,17 @@
 """A payment that a scenario plans between its people. It is signed in the run, so it works under any seed."""
 
-from typing import Final
+from typing import Annotated, Final
 
-from msgspec import field
+from msgspec import Meta, field
 
 from chain.access import Right
 from chain.errors import CommandRefused
 from chain.ledger.actions import Transfer
+from chain.names import read_id
 from chain.simulation.command_base import AtNode
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.world import World
-from chain.units import NodeId, parse_amount
+from chain.units import Address, NodeId, parse_amount
 from chain.wallet.address import decode_address
 
 LAST_PERSON: Final = -1
@@ -23,11 +24,11 @@ class Pay(AtNode, frozen=True, kw_only=True, omit_defaults=True):
     """Make a person pay coins to another or to an address, through their own node unless another is given."""
 
     node: int = OWN_NODE
-    payer: int = field(name="from")
+    payer: Annotated[int, Meta(description="a person's name")] = field(name="from")
     """A rank among the people."""
-    to: int | str
-    """A rank, or an address."""
-    coins: str
+    to: Annotated[int | str, Meta(description="a person's name, or an address")]
+    """A rank, an address, or a node's ID for the address of its rewards."""
+    coins: Annotated[str, Meta(description="a number of coins, such as 12 or 0.5")]
     """A decimal number. The units depend on the ledger."""
 
 
@@ -38,9 +39,14 @@ def get_rank(person: int, people: int) -> int:
 
 def read_planned(world: World, payment: Pay) -> Transfer:
     """Return what a planned payment transfers."""
-    people = get_people(world)
-    address = decode_address(payment.to) if isinstance(payment.to, str) else people[payment.to].address
-    return Transfer(address, parse_amount(payment.coins, world.setup.ledger.decimals))
+    return Transfer(_find_recipient(world, payment.to), parse_amount(payment.coins, world.setup.ledger.decimals))
+
+
+def _find_recipient(world: World, to: int | str) -> Address:
+    if isinstance(to, int):
+        return get_people(world)[to].address
+    miner = read_id(to)
+    return decode_address(to) if miner is None else world.setup.proposers[miner]
 
 
 def make_payment(world: World, payment: Pay) -> None:

@@ -126,6 +126,7 @@ def test_a_payment_that_cannot_be_made_is_recorded_as_refused(change, reason):
         ("index = 5", "index = 2", 7, "two tables"),
         ('"Cafe"', '"Caffe"', 10, "Did you mean 'Café'?"),
         ('"Cafe"', "99", 10, "traffic.people is 24"),
+        ('"Cafe"', '"n06"', 10, "from 0 to 5"),
         ("12.5", "-1", 10, "positive"),
         ('"mallory north', '"malory north', 11, "Mallory, North, n00 to n05"),
         ('"n03"', '"Bob"', 12, "Mallory, North or n00 to n05"),
@@ -134,6 +135,15 @@ def test_a_payment_that_cannot_be_made_is_recorded_as_refused(change, reason):
 def test_a_mistake_is_reported_with_its_line_and_what_is_allowed(old, new, line, allowed):
     report = list_mistakes(STORY.replace(old, new))
     assert any(f"line {line}" in row and allowed in row for row in report.splitlines()), report
+
+
+def test_a_payment_without_coins_has_only_that_mistake():
+    report = list_mistakes('event = [{ at = "1s", command = "pay", from = "Omar", to = "Ines" }]')
+    assert report.endswith("coins is missing. Set it to a number of coins, such as 12 or 0.5.")
+
+
+def test_a_share_may_have_a_percent_sign():
+    assert load_scenario('node = [{ index = 0, share = "40 %" }]', "story").node[0].share == 40
 
 
 def test_a_payment_that_names_a_node_is_made_by_its_person():

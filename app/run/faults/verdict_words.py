@@ -70,6 +70,13 @@ def name_liveness(verdict: Verdict, mark: str = NOTE_MARK) -> str:
     return name + mark if notes["skipped_events"] or any(_iter_liveness_notes(verdict)) else name
 
 
+def name_failure(verdict: Verdict) -> str:
+    """Return a few words for the most serious failure; none for a healthy run."""
+    if _describe_safety(verdict):
+        return name_safety(verdict)
+    return name_liveness(verdict) if verdict["halts"] else ""
+
+
 def format_seconds(seconds: float) -> str:
     """Return a duration of a verdict, such as ``9 min 09 s``."""
     return format_span(round(seconds * SECOND))

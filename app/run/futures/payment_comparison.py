@@ -13,6 +13,7 @@ from typing import Final, Literal, NamedTuple
 from app.base.formatting import format_span
 from app.run.blocks.heads import get_node_head
 from app.run.faults.sides import list_sides
+from app.run.faults.verdict_words import name_failure
 from app.run.futures.branches import count_stale
 from app.run.futures.switching import PATIENCE_BLOCKS, advance, get_patience_us
 from app.run.payments.transaction_view import Move, State, TransactionView, TransactionViews
@@ -26,7 +27,7 @@ from chain.simulation.facts import is_included, is_never_final
 from chain.simulation.fault_kinds import HEAD_START_US
 from chain.simulation.joining import Joining
 from chain.simulation.planned_payment import Pay, read_planned
-from chain.simulation.report import compute_reorgs, compute_transactions
+from chain.simulation.report import compute_reorgs, compute_transactions, compute_verdict
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import HOUR, NEVER, Address, Hash, NodeId, TimeUs, parse_span
@@ -91,6 +92,8 @@ class Cost(NamedTuple):
     stale_blocks: int = 0
     reorgs: int = 0
     waiting_payments: int = 0
+    failure: str = ""
+    """Such as ``halted``."""
 
 
 class RunCourse(NamedTuple):
@@ -144,7 +147,8 @@ def compare_runs(*runs: Simulation, selected: Hash | None = None) -> Generator[s
 
 def _measure_cost(world: World) -> Cost:
     waiting = compute_transactions(world, Joining(world).get_head())["pending"]
-    return Cost(world.now_us, count_stale(world), compute_reorgs(world)["count"], waiting)
+    failure = name_failure(compute_verdict(world))
+    return Cost(world.now_us, count_stale(world), compute_reorgs(world)["count"], waiting, failure)
 
 
 def _run_ahead(courses: list[RunCourse]) -> Iterator[str | None]:

@@ -41,6 +41,8 @@ class PlannedPayments:
         senders = () if self._participants else [sender for sender, _ in groups]
         self._ranks = dict.fromkeys([*own, *senders], LAST_PERSON)
         self._ranks |= {person.address: rank for rank, person in enumerate(get_people(run.world))}
+        self._miners = {address: f"n{node:02d}" for node, address in enumerate(run.world.setup.proposers)}
+        """Their addresses depend on the seed."""
         for versions in groups.values():
             self._plan(versions)
 
@@ -91,7 +93,8 @@ class PlannedPayments:
             return
         if transfer.memo:
             self.left_out["memo"] += 1
-        to = self._ranks.get(transfer.recipient, encode_address(transfer.recipient))
+        other = self._miners.get(transfer.recipient) or encode_address(transfer.recipient)
+        to = self._ranks.get(transfer.recipient, other)
         payment = Pay(node=sent.node, payer=self._ranks[sent.signed.sender], to=to, coins=coins)
         self.by_position.setdefault(sent.position, []).append(payment)
 

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
@@ -10,7 +11,7 @@ from app.base.formatting import join_names
 from app.run.commands.caveats import compute_weights
 from app.run.setups.plan import name_people, write_line
 from chain.errors import ChainroomError, InvalidInput
-from chain.names import check_name
+from chain.names import check_name, read_id
 from chain.network.parameters import NetworkParameters
 from chain.network.placement import Place, build_places, read_location
 from chain.network.regions import CITIES, NAMES
@@ -217,7 +218,9 @@ def _renumber(event: dict[str, Any], move: Callable[[int], int]) -> dict[str, An
         node = int(found[1])
         return found[0] if move(node) == node else f"n{move(node):02d}"
 
-    return map_nodes(event, move, lambda where: _ID.sub(write, where))
+    renumber = partial(_ID.sub, write)
+    miner = {} if read_id(event.get("to")) is None else {"to": renumber(event["to"])}
+    return map_nodes(event, move, renumber) | miner
 
 
 def _read_name(text: str) -> str:

@@ -10,11 +10,11 @@ import msgspec
 from msgspec.structs import replace
 
 from app.run.faults.syntax import parse_fault, write_fault
-from app.run.scenario_writing import write_span
+from app.run.scenario_writing import explain_you, name_party, write_span
 from chain.errors import InvalidInput
-from chain.names import YOU, PersonNames, check_name, fold_name
+from chain.names import YOU, NodeNames, PersonNames, check_name, fold_name
 from chain.scenario import EventParameters, Scenario, apply_settings, read_names, to_table
-from chain.scenario_words import PERSON_KEYS, find_party, map_nodes
+from chain.scenario_words import PERSON_KEYS, find_payee, map_nodes
 from chain.simulation import commands as c
 from chain.simulation.planned_payment import LAST_PERSON, OWN_NODE, Pay, get_rank
 from chain.units import Span, parse_span
@@ -45,8 +45,8 @@ def write_line(scenario: Scenario, event: EventParameters) -> str:
     command = event.command
     at = write_span(event.at)
     if isinstance(command, Pay):
-        payer = _name_party(people, command.payer)
-        payee = _name_party(people, command.to)
+        payer = name_party(nodes, people, command.payer)
+        payee = name_party(nodes, people, command.to)
         through = "" if command.node == OWN_NODE else f" through {nodes.get(command.node)}"
         return f"{at} {payer} {'pay' if payer == YOU else 'pays'} {payee} {command.coins}{through}"
     if isinstance(command, c.Fault):
@@ -55,12 +55,6 @@ def write_line(scenario: Scenario, event: EventParameters) -> str:
     table |= {"amount": event.amount.replace(" ", "")} if event.amount else {}
     kind = table.pop("command")
     return " ".join([at, kind, *(f"{key}={_write_value(value)}" for key, value in table.items())])
-
-
-def _name_party(people: PersonNames, party: int | str) -> str:
-    if isinstance(party, str):
-        return party
-    return YOU if party == LAST_PERSON else people.get(party)
 
 
 def _write_value(value: object) -> str:
@@ -113,7 +107,7 @@ def _read_command(scenario: Scenario, words: str) -> dict[str, Any]:
 def _introduce(scenario: Scenario, names: list[str]) -> tuple[Scenario, str]:
     """Give unknown names to people: that of a node to its person, and others to people whom nothing names yet."""
     nodes, people = read_names(scenario)
-    parties = {name: _find_known(people, name) for name in names}
+    parties = {name: _find_known(nodes, people, name) for name in names}
     named = [event[key] for event in to_table(scenario)["event"] for key in PERSON_KEYS.get(event["command"], ())]
     taken = {get_rank(party, people.count) for party in (*named, *parties.values()) if isinstance(party, int)}
     taken |= {rank for rank, name in enumerate(scenario.traffic.names) if name}
@@ -128,13 +122,16 @@ def _introduce(scenario: Scenario, names: list[str]) -> tuple[Scenario, str]:
             raise InvalidInput("person", name, "a person", sentence=sentence)
         taken.add(rank)
         given[rank] = nodes.names.get(rank, name)
-    news = (f"{name} is new, and takes the place of {people.get(rank)}." for rank, name in given.items())
-    return name_people(scenario, given), " ".join(news)
+    news = [f"{name} is new, and takes the place of {people.get(rank)}." for rank, name in given.items()]
+    scenario = name_people(scenario, given)
+    if LAST_PERSON in parties.values():
+        news.append(explain_you(scenario))
+    return scenario, " ".join(news)
 
 
-def _find_known(people: PersonNames, name: str) -> int | str | None:
+def _find_known(nodes: NodeNames, people: PersonNames, name: str) -> int | str | None:
     try:
-        return find_party(people, name, may_be_address=True)
+        return find_payee(nodes, people, name)
     except InvalidInput:
         if is_address(name):
             raise

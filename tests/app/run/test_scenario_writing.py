@@ -27,6 +27,7 @@ def draw_event(random, nodes, people):
     choices = [
         payment,
         payment | {"node": one, "to": encode_address(random.randbytes(20))},
+        payment | {"to": f"n{other:02d}"},
         {"command": "partition", "groups": [[one], [other]], "for": "2500ms"},
         {"command": "partition", "where": f"n{one:02d}-n{other:02d}"},
         {"command": "lag", "where": f"n{one:02d} n{other:02d}", "by": "1s"},

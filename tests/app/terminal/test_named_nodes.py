@@ -8,6 +8,7 @@ from rich.cells import cell_len
 from app.base.entities import Entity
 from app.run.address_holders import Holders
 from app.run.saves.starting import read_shipped_scenario
+from app.terminal.views.network.diagram import DiagramPage
 from app.views.explorer.pages import LISTS
 from chain.scenario import build, load_scenario
 from chain.simulation.commands import Partition, StartNode, Stop
@@ -40,6 +41,15 @@ async def test_names_stay_text_and_break_no_screen(tmp_path: Path) -> None:
         await reader.visit_main_screens()
         for name in LISTS:
             await reader.visit_entity(Entity("list", name))
+
+
+async def test_the_message_diagram_has_names(tmp_path: Path) -> None:
+    scenario = load_scenario(write_named(tmp_path, "tendermint").read_text(encoding="utf-8"), "named")
+    async with play(tmp_path, (80, 24), (), scenario=scenario) as player:
+        await player.advance(5)
+        player.app.push_screen(DiagramPage())
+        await player.see(*NAMES, " runs on_")
+        await Reader(player).inspect("the diagram")
 
 
 async def test_faults_the_search_and_refusals_have_names(tmp_path: Path) -> None:

@@ -115,7 +115,7 @@ class DiagramPage(RunScreen):
         stepper = self._stepper
         if stepper is None or stepper.trace is None:
             return None
-        story = describe_failure(stepper.failure) if stepper.failure is not None else ""
+        story = describe_failure(stepper.world, stepper.failure) if stepper.failure is not None else ""
         if stepper.step is None:
             return Explanation("The failure", "", (), story) if story else None
-        return explain_step(stepper.trace, stepper.step, story)
+        return explain_step(stepper.world, stepper.trace, stepper.step, story)

@@ -7,6 +7,7 @@ from rich.cells import cell_len
 from textual.message import Message
 
 from app.base.commands import name_key
+from app.base.formatting import insert_names, measure_names
 from app.base.glyphs import CUT
 from app.base.text import clean, clip, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
@@ -16,13 +17,16 @@ from app.terminal.widgets.wheel import Notch
 from app.views.network.diagram.layout import Picture, Role, Stroke, Style, count_rows, lay_out, order_lanes
 from app.views.network.diagram.stepper import Stepper
 from app.views.network.diagram.waves import Wave, build_waves, is_action
-from app.views.network.diagram.words import Fact, iter_facts, list_meanings, list_source, name_step
+from app.views.network.diagram.words import Fact, list_facts, list_meanings, list_source, name_step
+from chain.simulation.world import World
 from chain.trace.model import Explanation, Lane, Step, Trace
 from chain.trace.notation import format_seconds
 
 ALL_KEY: Final = "a"
 LATER: Final = "later ▸"
-NAME_CELLS: Final = 10
+ID_CELLS: Final = 3
+ROLE_CELLS: Final = 7
+"""What follows a lane's name: a twin's prime, and a word such as ``liar``."""
 TOPIC_CELLS: Final = 8
 FIXED_ROWS: Final = 3
 """The title, the legend and the step's title."""
@@ -147,15 +151,16 @@ class DiagramView(CanvasWidget, can_focus=True):
         trace = stepper.trace
         failure = stepper.failure
         least, most = count_rows(trace)
-        story = _wrap_story(failure, canvas.width - 3, max(2, canvas.height - FIXED_ROWS - least - 1))
+        story = _wrap_story(stepper.world, failure, canvas.width - 3, max(2, canvas.height - FIXED_ROWS - least - 1))
         room = canvas.height - FIXED_ROWS - len(story)
-        picture = self._lay_out(trace, failure, max(least, min(most, room - STEP_ROWS)), canvas.width - NAME_CELLS)
+        width = canvas.width - _measure_margin(stepper.world)
+        picture = self._lay_out(trace, failure, max(least, min(most, room - STEP_ROWS)), width)
         rows = max(2, min(picture.height, room - 1))
         self._draw_title(canvas, stepper)
         self._draw_lanes(canvas, stepper, picture, rows)
         canvas.put(0, rows + 1, _join_fitting(list_meanings(picture), canvas.width - 1), "muted")
         if stepper.step is not None:
-            _draw_step(canvas, trace, stepper.step, rows + 2, room - rows)
+            _draw_step(canvas, stepper.world, trace, stepper.step, top=rows + 2, rows=room - rows)
         else:
             _draw_rule(canvas, rows + 2, "There has been no recent activity")
         for y, line in enumerate(story, canvas.height - len(story)):
@@ -211,25 +216,27 @@ class DiagramView(CanvasWidget, can_focus=True):
         return self._left
 
     def _draw_lanes(self, canvas: Canvas, stepper: Stepper, picture: Picture, rows: int) -> None:
-        width = canvas.width - NAME_CELLS
+        margin = _measure_margin(stepper.world)
+        width = canvas.width - margin
         left = self._scroll(picture, stepper.step, width, rows)
         sheet = Canvas(canvas.width, picture.height)
         for y in picture.lanes:
-            sheet.put(NAME_CELLS, y, "─" * width, "border")
+            sheet.put(margin, y, "─" * width, "border")
         step = stepper.step
         sent = (effect.message for effect in step.effects) if step is not None else ()
         lit = {*sent, *step.woken_by} if step is not None else set()
         in_view = [stroke for stroke in picture.strokes if _is_in_view(stroke, left, width)]
         for stroke in in_view:
             pen = self._choose_pen(stroke, stepper, is_lit=not lit.isdisjoint(stroke.messages))
-            sheet.put(NAME_CELLS + stroke.x - left, stroke.y, stroke.text, pen, stroke.step)
+            sheet.put(margin + stroke.x - left, stroke.y, stroke.text, pen, stroke.step)
         for y in range(picture.height):
-            sheet.put(0, y, " " * NAME_CELLS, entity=picture.lanes.get(y, Control(-1)))
+            sheet.put(0, y, " " * margin, entity=picture.lanes.get(y, Control(-1)))
         bands = {stroke.y for stroke in in_view if stroke.role in ("barrier", "off")}
         for y in bands - picture.lanes.keys():
             sheet.put(0, y, f"{CUT} cut", "attack")
         for y, lane in picture.lanes.items():
-            end = sheet.put(0, y, lane.name, "strong" if lane.is_honest else "bad")
+            name = clip(insert_names(stepper.world, lane.name), margin - len(" liar"))
+            end = sheet.put(0, y, name, "strong" if lane.is_honest else "bad")
             if lane.is_honest and y in bands:
                 sheet.put(end + 1, y, "· off", "warning")
             elif not lane.is_honest:
@@ -256,6 +263,10 @@ class DiagramView(CanvasWidget, can_focus=True):
         return PENS[stroke.role]
 
 
+def _measure_margin(world: World) -> int:
+    return max(ID_CELLS, measure_names(world)) + ROLE_CELLS
+
+
 def _is_in_view(stroke: Stroke, left: int, width: int) -> bool:
     """Return whether to draw a stroke. The end of a label would mislead, and times leave room for ``later``."""
     if stroke.role == "time":
@@ -279,32 +290,33 @@ def _join_fitting(texts: Sequence[str], width: int) -> str:
     return line
 
 
-def _wrap_story(failure: Explanation | None, width: int, rows: int) -> list[str]:
+def _wrap_story(world: World, failure: Explanation | None, width: int, rows: int) -> list[str]:
     """Return the lines of a failure's explanation. If they don't fit, the last one says where the rest is."""
     if failure is None:
         return []
-    lines = wrap(clean(describe_failure(failure), 2000), width)
+    lines = wrap(clean(describe_failure(world, failure), 2000), width)
     if len(lines) <= rows:
         return lines
     more = f" {name_key('thing.why')} more"
     return [*lines[: rows - 1], cut(f"{lines[rows - 1]} …", width - len(more)) + more]
 
 
-def describe_failure(failure: Explanation) -> str:
+def describe_failure(world: World, failure: Explanation) -> str:
     """Return all sentences of an explanation."""
-    return " ".join(filter(None, (failure.headline, failure.reason, *failure.details)))
+    sentences = filter(None, (failure.headline, failure.reason, *failure.details))
+    return insert_names(world, " ".join(sentences))
 
 
 # The step ------------------------------------------------------------------------------------------------------------
 
 
-def _draw_step(canvas: Canvas, trace: Trace, step: Step, top: int, rows: int) -> None:
+def _draw_step(canvas: Canvas, world: World, trace: Trace, step: Step, *, top: int, rows: int) -> None:
     """Draw a step's title, and below it its facts and its source, side by side if the window is wide."""
-    _draw_rule(canvas, top, name_step(step))
+    _draw_rule(canvas, top, name_step(world, step))
     moment = f" {format_seconds(step.at_us)} "
     x = canvas.put(canvas.width - len(moment) - 7, top, " ◂ ", "key", Control(-1))
     canvas.put(canvas.put(x, top, moment, "muted"), top, " ▸ ", "key", Control(1))
-    facts = list(iter_facts(trace, step))
+    facts = list_facts(world, trace, step)
     if step.line is None or rows < 2:
         _draw_facts(canvas, facts, top + 1, canvas.width - 2, rows)
     elif canvas.width >= SOURCE_FROM:

@@ -3,10 +3,12 @@
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
+from app.base.formatting import insert_names
 from app.base.glyphs import FINAL
 from app.base.models import Explanation, Tone
 from app.views.network.diagram.layout import GLYPHS, SENT, SENT_EARLIER, Picture, Role
 from app.views.network.diagram.waves import list_sent
+from chain.simulation.world import World
 from chain.trace.model import Change, Message, Step, Trace
 from chain.trace.notation import format_seconds
 
@@ -39,13 +41,18 @@ def list_meanings(picture: Picture) -> list[str]:
     return [meaning for role, meaning in _MEANINGS.items() if role in roles]
 
 
-def name_step(step: Step) -> str:
+def name_step(world: World, step: Step) -> str:
     """Return ``n02 runs on_message for Vote B from n03′``."""
-    return f"{step.lane} runs {step.handler}" + (f" for {step.cause}" if step.cause else "")
+    cause = f" for {step.cause}" if step.cause else ""
+    return insert_names(world, f"{step.lane} runs {step.handler}{cause}")
 
 
-def iter_facts(trace: Trace, step: Step) -> Iterator[Fact]:
-    """Yield a step's error, the fields of its message, and what it has done, changed and printed."""
+def list_facts(world: World, trace: Trace, step: Step) -> list[Fact]:
+    """Return a step's error, the fields of its message, and what it has done, changed and printed."""
+    return [fact._replace(text=insert_names(world, fact.text)) for fact in _iter_facts(trace, step)]
+
+
+def _iter_facts(trace: Trace, step: Step) -> Iterator[Fact]:
     if step.error:
         yield Fact("raises", step.error, "bad")
     causes = [trace.messages[number] for number in step.woken_by if number in trace.messages]
@@ -78,12 +85,13 @@ def _describe_change(change: Change) -> str:
     return f"{change.name} {change.before} → {change.after}" if change.before else f"{change.name} = {change.after}"
 
 
-def explain_step(trace: Trace, step: Step, failure: str) -> Explanation:
+def explain_step(world: World, trace: Trace, step: Step, failure: str) -> Explanation:
     """Return all about a step, with the fields of what it has sent, after the explanation of a failure, if any."""
-    rows = [("when", format_seconds(step.at_us)), *((fact.topic, fact.text) for fact in iter_facts(trace, step))]
+    rows = [("when", format_seconds(step.at_us))]
+    rows += [(fact.topic, fact.text) for fact in list_facts(world, trace, step)]
     rows += [(message.label, _list_fields(message)) for message in list_sent(trace, step)]
     rows += [(f"line {number}", text) for number, text in list_source(trace, step, 1)]
-    return Explanation(name_step(step), "", tuple(rows), failure)
+    return Explanation(name_step(world, step), "", tuple(rows), failure)
 
 
 def list_source(trace: Trace, step: Step, count: int) -> list[tuple[int, str]]:

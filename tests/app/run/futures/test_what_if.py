@@ -141,6 +141,20 @@ def test_the_sentence_and_the_cost_are_those_of_the_two_runs(protocol, setting):
     assert re.findall(r"(\d+) → (\d+)", race.describe_cost()) == costs
 
 
+def test_the_cost_names_a_halt_that_began_after_the_last_payment():
+    run = begin("tendermint")
+    use(run)
+    run.submit(c.Stop(where="n00"))
+    wait(run, 120)
+
+    def describe_cost(setting):
+        runs = finish(compare_runs(run, replay(run, setting).simulation))
+        return Race(runs, Holders(run.world), may_pair=False).describe_cost()
+
+    assert describe_cost("network.nodes=3").endswith("failure: none → halted")
+    assert "failure" not in describe_cost("network.nodes=5")
+
+
 def test_nothing_changed_gives_the_same_run_after_mining_a_tight_fee_and_a_pause_within_a_microsecond():
     run = begin("proof-of-work", "network.delay_model=constant")
     run.submit(c.SetPayee(0, USER.address))

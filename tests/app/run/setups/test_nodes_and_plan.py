@@ -45,6 +45,8 @@ def test_the_later_nodes_of_a_removed_one_keep_their_settings_people_and_events(
     assert NodeEditor(smaller, 1).read_values(0)["person"] == "Café"
     with pytest.raises(ChainroomError, match="The plan names Mallory in “1m partition Café-Mallory for 90s”"):
         NodeEditor(CAFE, 1).remove(2)
+    paying = plan_line(CAFE, "5m Ana pays Mei (miner) 1").scenario
+    assert list_lines(NodeEditor(paying, 1).remove(3)) == list_lines(paying)
 
 
 @pytest.mark.parametrize(
@@ -55,6 +57,7 @@ def test_the_later_nodes_of_a_removed_one_keep_their_settings_people_and_events(
         ("10s partition Ana cafe | Mei for 1m", "10s partition Ana Café | Mei for 1m"),
         ("10s stop-node Bruno", "10s stop-node node=Bruno"),
         ("10s deposit-stake node=Mei amount=20CR", "10s deposit-stake node=Mei amount=20CR"),
+        ("10s Ana pays n02 1", "10s Ana pays Mallory (miner) 1"),
         ("10s heal", "10s heal"),
     ],
 )

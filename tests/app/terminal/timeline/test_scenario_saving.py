@@ -3,6 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
+from app.run.address_holders import Holders
 from app.run.commands.skipped_events import list_skipped
 from app.run.differences import read_setup
 from app.run.new_run import set_protocol
@@ -107,6 +108,20 @@ async def test_a_story_made_by_hand_is_saved_and_plays_under_another_seed_and_pr
     assert list_payments(run) == [(first_us, 0, encode_address(FRIEND), "12.5"), (second_us, 0, 0, "3")]
     assert list_faults(run) == list_faults(original)
     assert run.world.view(0).get_account_state().get_account(FRIEND).balance == 25 * COIN // 2
+
+
+def test_a_payment_to_a_miner_reaches_that_miner_under_another_seed():
+    run = begin('node=[{index=2, name="Café", share=0}, {index=3, share=0}]')
+    for nonce, node in enumerate((2, 3)):
+        assert send(run, Transfer(run.world.setup.proposers[node], node * COIN), nonce) == "transaction"
+    text = capture_scenario(run, [USER.address]).write()
+    assert 'to = "Café (miner)"' in text
+    assert 'to = "n03"' in text
+    again = replay(text, 60)
+    state = again.world.view(0).get_account_state()
+    assert [state.get_account(miner).balance for miner in again.world.setup.proposers[2:4]] == [2 * COIN, 3 * COIN]
+    payer = Holders(again.world).describe(get_people(again.world)[-1].address)
+    assert f"whom the screens call {payer}." in text
 
 
 def test_a_payment_is_made_once_or_not_at_all():
