@@ -149,8 +149,8 @@ class Race:
             "payments waiting": (one.waiting_payments, other.waiting_payments),
         }
         parts = [f"{label} {first} → {second}" for label, (first, second) in counts.items()]
-        if one.failure or other.failure:
-            parts.append(f"failure: {one.failure or 'none'} → {other.failure or 'none'}")
+        if one.failure != other.failure:
+            parts.append(f"failure so far: {one.failure or 'none'} → {other.failure or 'none'}")
         return f"At {name_time(one.at_us)}: {' · '.join(parts)}"
 
     def _list_courses(self, keys: Sequence[PaymentKey]) -> list[PaymentCourse]:

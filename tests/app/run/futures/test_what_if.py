@@ -151,7 +151,7 @@ def test_the_cost_names_a_halt_that_began_after_the_last_payment():
         runs = finish(compare_runs(run, replay(run, setting).simulation))
         return Race(runs, Holders(run.world), may_pair=False).describe_cost()
 
-    assert describe_cost("network.nodes=3").endswith("failure: none → halted")
+    assert describe_cost("network.nodes=3").endswith("failure so far: none → halted")
     assert "failure" not in describe_cost("network.nodes=5")
 
 
