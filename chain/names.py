@@ -161,6 +161,8 @@ class PersonNames:
             rank = _find_first_name(folded)
             if rank is not None and rank < people and rank != owner and rank not in self._names:
                 self._names[rank] = next(spares)
+        self._at_nodes = [name for node, name in (nodes or {}).items() if node < people and node not in self._names]
+        """The names of nodes that their people would get from a payment."""
         self._ranks = {fold_name(name): rank for rank, name in self._names.items()}
 
     def get(self, rank: int) -> str:
@@ -173,10 +175,14 @@ class PersonNames:
         if folded in self._ranks:
             return self._ranks[folded]
         rank = _find_first_name(folded)
-        if rank is not None and rank < self.count and rank not in self._names:
+        if rank is None or rank >= self.count:
+            people = map(self.get, range(min(self.count, len(FIRST_NAMES))))
+            advice = _offer(name, [*dict.fromkeys([*self._at_nodes, *people])], "another of the people")
+        elif rank in self._names:
+            advice = f"In this scenario, that person is called {self._names[rank]}."
+        else:
             return rank
-        known = [*map(self.get, range(min(self.count, len(FIRST_NAMES))))]
-        sentence = f"There is no person called '{format_value(name)}'. {_offer(name, known, 'another of the people')}"
+        sentence = f"There is no person called '{format_value(name)}'. {advice}"
         raise InvalidInput("person", name, "the name of a simulated person", sentence=sentence)
 
 

@@ -480,7 +480,7 @@ def read_locations(scenario: Scenario) -> dict[int, str]:
     return {entry.index: entry.place for entry in scenario.node if entry.place}
 
 
-def _iter_events(scenario: Scenario) -> Iterator[tuple[TimeUs, Command]]:
+def iter_events(scenario: Scenario) -> Iterator[tuple[TimeUs, Command]]:
     """Yield what the run does by itself. Each planned payment gets the ranks and the node that it has here."""
     yield from iter_joining(scenario.node)
     people = scenario.traffic.people
@@ -560,7 +560,7 @@ def build(
         build_consensus=partial(protocol.build, parameters, context),
         build_actors=partial(_build_actors, scenario, seed, signers, members, rules_version),
         faucet_seed=faucet_seed,
-        events=tuple(_iter_events(scenario)),
+        events=tuple(iter_events(scenario)),
         access=access,
         node_names=node_names,
         person_names=person_names,

@@ -66,9 +66,10 @@ def read_words(reader: TomlReader, table: dict[str, Any], defaults: Mapping[str,
 
 
 def _name_payers(given: list[str], nodes: NodeNames, events: Any, people_count: int) -> list[str]:
-    """Return the people's names. If a payment names a node, its person gets that name, unless they have one."""
+    """Return the people's names. A node's person without one gets the node's, if an event uses it for a person."""
     tables = [event for event in events if isinstance(event, dict)] if isinstance(events, list | tuple) else []
-    wanted = {fold_name(str(event.get(key))) for event in tables for key in PERSON_KEYS["pay"] if key in event}
+    keys = [key for of_command in PERSON_KEYS.values() for key in of_command]
+    wanted = {fold_name(str(event[key])) for event in tables for key in keys if key in event}
     wanted -= {*map(fold_name, given)}
     names = dict(enumerate(given))
     for node, name in nodes.names.items():

@@ -117,14 +117,14 @@ def _explain_comma(written: str, info: types.Type) -> str:
 
 
 def list_keys(kind: type) -> dict[str, list[str]]:
-    """Return the keys of each table of a struct. Those of its own plain values are under an empty name."""
+    """Return the keys of each table of a struct. Those of its own values and lists are under an empty name."""
     info = types.type_info(kind)
     assert isinstance(info, types.StructType)
     keys: dict[str, list[str]] = {"": []}
     for field in info.fields:
         if isinstance(field.type, types.StructType):
             keys[field.encode_name] = get_names(field.type)
-        elif not isinstance(field.type, types.DictType | types.VarTupleType):
+        elif not isinstance(field.type, types.DictType):
             keys[""].append(field.encode_name)
     return keys
 
@@ -317,6 +317,8 @@ class Conversion:
             return f"{problem}. Write [[{header}]], with double brackets, before each entry."
         if key == "nodes" and isinstance(inner, types.StructType) and isinstance(value, int):
             return "is the name of a table. To set the number of nodes, use network.nodes."
+        if key == "nodes" and isinstance(inner, types.StructType) and isinstance(value, list):
+            return "is one table for all nodes. For single nodes, the name is 'node', without an s."
         if name == "command" and len(commands := get_names(inner)) > MAX_LISTED:
             return _explain_command(value, given, commands)
         if value == UNPARSED and is_span:
@@ -380,18 +382,19 @@ class Conversion:
         """Return the keys that the unknown ones were probably meant to be."""
         names = get_names(info)
         meant = set()
-        for name in table:
+        for name, value in table.items():
             if info.forbid_unknown_fields and name not in names and name != info.tag_field:
                 word = str(name).lower()
                 meant.update(difflib.get_close_matches(word, names, 1))
                 allowed = ", ".join(names) or "no other keys"
-                reason = self._explain_unknown_key(name, names, key)
+                reason = self._explain_unknown_key(name, value, names, key)
                 mistake = UnknownKey(join_key(key, name), reason, name, allowed)
                 self._report(mistake._replace(choices=tuple(names), is_key=True))
         return meant
 
-    def _explain_unknown_key(self, name: object, names: list[str], table_key: str) -> str:
-        is_misspelt = offer_nearest(str(name).lower(), names, 0.7)
+    def _explain_unknown_key(self, name: object, value: object, names: list[str], table_key: str) -> str:
+        has_tables = isinstance(value, list) and any(isinstance(entry, dict) for entry in value)
+        is_misspelt = not has_tables and offer_nearest(str(name).lower(), names, 0.7)
         is_in_list = "[" in table_key  # its entries are about other things than the tables
         tables = self._layout() if self._layout and not is_misspelt and not is_in_list else {}
         if homes := [table for table, keys in tables.items() if name in keys]:

@@ -16,6 +16,7 @@ from chain.errors import (
     WrongValue,
     describe_error,
 )
+from chain.schema import UnknownKey
 
 ADVICE: Final[Mapping[str, str]] = MappingProxyType(
     {
@@ -78,6 +79,7 @@ def explain_mistake(error: ChainroomError, limit: int = 120) -> str:
 def explain_beside_field(error: ChainroomError) -> str:
     """Return an error for a place where the field's name and its input are already in view."""
     first = error.list_mistakes()[0]
-    if isinstance(first, WrongValue | KeyMistake) and first.allowed:
+    is_about_value = isinstance(first, WrongValue | KeyMistake) and not isinstance(first, UnknownKey)
+    if is_about_value and first.allowed:
         return f"It {first.state_requirement()}"
     return explain_mistake(error)

@@ -8,6 +8,7 @@ import msgspec
 from msgspec.structs import replace
 from rich.cells import cell_len
 
+from app.base.formatting import format_hashes
 from app.base.text import clean, truncate
 from app.run.new_run import LATENCY, describe_latency, name_key, set_protocol
 from app.run.protocols.presentation import find_presentation
@@ -53,6 +54,8 @@ class Difference(NamedTuple):
 
     def describe(self, side: int) -> str:
         """Return it as one of the setups has it: ``interval 3s``."""
+        if self.values == _OLD_AND_NEW:
+            return f"{self.values[side]} {self.label}"
         return f"{self.label} {self.values[side]}" if self.values[side] else ""
 
     def __str__(self) -> str:
@@ -157,6 +160,8 @@ def _show(key: str, values: dict[str, Any]) -> str:
     if key not in values:
         return "" if key.startswith("consensus.") else "unset"
     value = values[key]
+    if key == "nodes.hash_rate_per_s":
+        return f"{format_hashes(value)}/s"
     if isinstance(value, float):
         return f"{value:g}"
     text = value if isinstance(value, str) else msgspec.json.encode(value).decode()
@@ -194,7 +199,7 @@ def _name_side(scenario: Scenario, differences: Sequence[Difference], side: int)
     value = truncate(value, _VALUE_CELLS)
     more = " etc." if len(differences) > 1 else ""
     label = truncate(first.label, max(1, NAME_CELLS - cell_len(f" {value}{more}")))
-    name = f"{label} {value}{more}"
+    name = f"{value} {label}{more}" if first.values == _OLD_AND_NEW else f"{label} {value}{more}"
     is_whole = described == [name]
     return Side(name, value + more, f"“{name}”", presentation.title if is_whole else ", ".join(described))
 

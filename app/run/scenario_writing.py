@@ -134,7 +134,8 @@ def explain_you(scenario: Scenario) -> str:
 
 def name_party(nodes: NodeNames, people: PersonNames, party: int | str) -> int | str:
     """Return the word for one who pays or is paid in a planned payment."""
-    if (miner := read_id(party)) in nodes.names:
+    miner = read_id(party)
+    if miner is not None and miner in nodes.names:
         word = nodes.names[miner] + MINER_MARK
         return word if find_payee(nodes, people, word) == party else party  # a person may be called that
     return YOU if party == LAST_PERSON else _name_person(people, party)

@@ -45,6 +45,7 @@ def is_finished(course: PaymentCourse) -> bool:
 def conclude(runs: Sequence[RunCourse], names: Sequence[str], key: PaymentKey, subject: str) -> Conclusion:
     """Compare what two runs do to a payment. ``subject`` names it: ``your payment to Mei``."""
     courses = [run.payments.get(key) for run in runs]
+    sent = [course for course in courses if course is not None]
     finishers = [
         _Finisher(name, course, run.ahead.world.consensus)
         for name, course, run in zip(names, courses, runs, strict=True)
@@ -54,9 +55,9 @@ def conclude(runs: Sequence[RunCourse], names: Sequence[str], key: PaymentKey, s
     if len(finishers) == len(runs) and not (fails_in_one or _is_sooner_unclear(*finishers)):
         clause, caveat = _compare_finishers(finishers, subject)
     else:
-        clause = _describe_both(names, courses, subject)
+        is_in_both = len(sent) == len(runs)
+        clause = _describe_both(names, sent, subject) if is_in_both else _describe_one(names, courses, subject)
         caveat = ""
-    sent = [course for course in courses if course is not None]
     return Conclusion(clause + _describe_forecast(runs, sent), caveat)
 
 
@@ -113,19 +114,24 @@ def _round_as_shown(span_us: int) -> int:
     return span_us - span_us % (SECOND if span_us < HOUR else MINUTE)
 
 
-def _describe_both(names: Sequence[str], courses: Sequence[PaymentCourse | None], subject: str) -> str:
+def _describe_one(names: Sequence[str], courses: Sequence[PaymentCourse | None], subject: str) -> str:
+    """Tell the outcome in the only run that has a payment. Its absence says nothing about the other's setup."""
+    [(name, course)] = [(name, course) for name, course in zip(names, courses, strict=True) if course is not None]
+    outcome = _describe_outcome(course, "it", is_contrasted=False)
+    return f"{subject[0].upper()}{subject[1:]} was sent only in {name}, which {outcome}"
+
+
+def _describe_both(names: Sequence[str], courses: Sequence[PaymentCourse], subject: str) -> str:
     """Tell each run's outcome, since they can't be compared by one number."""
-    is_contrasted = any(course is not None and course.is_undone for course in courses)
+    is_contrasted = any(course.is_undone for course in courses)
     first = _describe_outcome(courses[0], subject, is_contrasted=is_contrasted)
     second = _describe_outcome(courses[1], "it", is_contrasted=is_contrasted)
-    lead = "Neither is finished: " if all(course is not None and _is_open(course) for course in courses) else ""
+    lead = "Neither is finished: " if all(map(_is_open, courses)) else ""
     return f"{lead}{names[0]} {first}; {names[1]} {second}"
 
 
-def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted: bool) -> str:
+def _describe_outcome(course: PaymentCourse, what: str, *, is_contrasted: bool) -> str:
     """Return what a protocol does to a payment. ``is_contrasted`` says that one of the two undoes it."""
-    if course is None:
-        return f"never receives {what}"
     last = course.turns[-1]
     included = next((turn for turn in course.turns if turn.stage in ("in a block", "final")), None)
     is_canonical = course.state in _ON_CHAIN

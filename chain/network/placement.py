@@ -99,16 +99,18 @@ def find_nodes(places: Sequence[Place], text: str, offered: Sequence[str] = ()) 
 
     Raises InvalidInput, which mentions the ``offered`` names of nodes.
     """
-    words = re.sub(r"\b(north|south)\s+america\b", r"\1-america", text.lower())
-    found = [_find(places, word) for word in re.findall(r"[^\s,]+", words)]
+    words = re.findall(r"[^\s,]+", re.sub(r"\b(north|south)\s+america\b", r"\1-america", text.lower()))
+    found = [_find(places, word) for word in words]
     if not found or None in found:
         names = ", ".join((*HALVES, *SLUGS))
         span = f"n00 to n{len(places) - 1:02d}"
         nodes = ", ".join((*offered[:MAX_OFFERED], span))
-        sentence = (
-            f"There is no place called '{format_value(text)}'. Use a node ({nodes}), a region ({', '.join(SLUGS)}), "
-            f"{join_choices([*HALVES])}. Separate multiple values with spaces."
+        unknown = next((word for word, selected in zip(words, found, strict=True) if selected is None), "")
+        advice = offer_nearest(unknown.capitalize(), offered, 0.7) or (
+            f"Use a node ({nodes}), a region ({', '.join(SLUGS)}), {join_choices([*HALVES])}. "
+            "Separate multiple values with spaces."
         )
+        sentence = f"There is no {'node or ' if offered else ''}place called '{format_value(text)}'. {advice}"
         raise InvalidInput("where", text, f"{span}, {names}; several with spaces between", sentence=sentence)
     return tuple(sorted({node for nodes in found for node in nodes or ()}))
 

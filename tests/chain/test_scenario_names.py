@@ -128,7 +128,10 @@ def test_a_payment_that_cannot_be_made_is_recorded_as_refused(change, reason):
         ('"Cafe"', "99", 10, "traffic.people is 24"),
         ('"Cafe"', '"n06"', 10, "from 0 to 5"),
         ("12.5", "-1", 10, "positive"),
-        ('"mallory north', '"malory north', 11, "Mallory, North, n00 to n05"),
+        ('"mallory north', '"malory north', 11, "Did you mean 'Mallory'?"),
+        ('"mallory north', '"bob north', 11, "Mallory, North, n00 to n05"),
+        ('"Cafe"', '"Nroth"', 10, "Did you mean 'North'?"),
+        ('"Cafe"', '"Omar"', 10, "that person is called Ana"),
         ('"n03"', '"Bob"', 12, "Mallory, North or n00 to n05"),
     ],
 )
@@ -140,6 +143,19 @@ def test_a_mistake_is_reported_with_its_line_and_what_is_allowed(old, new, line,
 def test_a_payment_without_coins_has_only_that_mistake():
     report = list_mistakes('event = [{ at = "1s", command = "pay", from = "Omar", to = "Ines" }]')
     assert report.endswith("coins is missing. Set it to a number of coins, such as 12 or 0.5.")
+
+
+@pytest.mark.parametrize(
+    ("text", "advice"),
+    [
+        ("[network]\nnode = [{ index = 0 }]", "at the top, above the first table"),
+        ('[network]\nevent = [{ at = "1s", command = "heal" }]', "at the top, above the first table"),
+        ("[network]\nnode = 4", "Did you mean 'nodes'?"),
+        ("[[nodes]]\nindex = 0", "'node', without an s"),
+    ],
+)
+def test_a_misplaced_list_is_referred_to_its_location(text, advice):
+    assert advice in list_mistakes(text)
 
 
 def test_a_share_may_have_a_percent_sign():

@@ -7,9 +7,17 @@ from app.base.formatting import plural
 from app.run.protocols.presentation import find_presentation
 from chain.consensus.registry import ONE_VOTE_EACH
 from chain.network.topology import find_parts
-from chain.scenario import Scenario, compute_hash_rates, compute_stakes, get_consensus_parameters, read_names
+from chain.scenario import (
+    Scenario,
+    compute_hash_rates,
+    compute_stakes,
+    get_consensus_parameters,
+    iter_events,
+    read_names,
+)
 from chain.simulation.commands import ClockSkew, Command
 from chain.simulation.fault_base import read_span
+from chain.simulation.planned_payment import Pay
 from chain.simulation.world import World
 from chain.units import Span
 
@@ -62,7 +70,8 @@ def _describe_repeated_accounts(scenario: Scenario) -> list[str]:
 
 def describe_network(scenario: Scenario, seed: int) -> str:
     """Return what keeps a scenario's nodes from working together at first; empty if nothing does."""
-    return " ".join(filter(None, [_describe_disconnection(scenario), _describe_late_nodes(scenario, seed)]))
+    notes = _describe_disconnection(scenario), _describe_late_nodes(scenario, seed), _describe_early_payment(scenario)
+    return " ".join(filter(None, notes))
 
 
 def compute_weights(scenario: Scenario, seed: int) -> list[int]:
@@ -90,6 +99,15 @@ def _describe_late_nodes(scenario: Scenario, seed: int) -> str:
     return f"Late nodes count with {100 * share:.0f} % from the start, so the chain may slow or halt until they join."
 
 
+def _describe_early_payment(scenario: Scenario) -> str:
+    joining = {entry.index: entry.joins for entry in scenario.node if entry.joins}
+    for at_us, command in iter_events(scenario):
+        if isinstance(command, Pay) and at_us < joining.get(command.node, 0):
+            name = read_names(scenario)[0].get(command.node)
+            return f"The payment at {Span(at_us)} goes through {name}, which joins only at {joining[command.node]}."
+    return ""
+
+
 def _describe_disconnection(scenario: Scenario) -> str:
     """Return which nodes an explicit topology leaves apart from its largest part; empty if it is connected."""
     network = scenario.network
@@ -105,4 +123,4 @@ def _describe_disconnection(scenario: Scenario) -> str:
         names += f" and {plural(len(unnamed), 'other node')}"
     hint = " Nodes are numbered from 0." if [0] in others else ""
     lack = f"there is no path from {name(min(largest))} to {names}"
-    return f"network.edges splits the network into {len(others) + 1} parts: {lack}.{hint}"
+    return f"The links leave the network in {len(others) + 1} parts: {lack}.{hint}"

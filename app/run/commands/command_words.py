@@ -225,6 +225,9 @@ def _describe_ending(world: World, number: int) -> str:
             )
     if isinstance(fault, c.Partition) and is_link(fault.where):
         return to_sentence(f"{name_location(fault.where, name)} are open again")
+    is_anyone_on = any(world.network.links.is_online(node, ended.until_us) for node in ended.nodes)
+    if isinstance(fault, c.Partition) and ended.nodes and not is_anyone_on:
+        return "The split has ended, but {where} {is} switched off.".format_map(_list_values(world, fault, name))
     if type(fault) not in ENDINGS:
         return to_sentence(describe_fault(fault, name, is_over=True))
     values = _list_values(world, fault, name)

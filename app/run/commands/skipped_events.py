@@ -4,7 +4,7 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-from app.base.formatting import format_clock_seconds, to_sentence
+from app.base.formatting import format_clock_seconds, insert_names, to_sentence
 from app.base.text import clean
 from app.run.commands.command_words import name_command
 from chain.simulation import commands as c
@@ -27,7 +27,7 @@ class SkippedEvent(NamedTuple):
         """Return the event and the reason, as sentences."""
         record = world.history.records[self.position]
         event = clean(name_command(world, self.command), 120)  # nothing has accepted its values
-        reason = to_sentence(clean(record.reason, 200))
+        reason = to_sentence(clean(insert_names(world, record.reason), 200))
         return f"Skipped “{event}”, planned for {format_clock_seconds(record.time_us)}. {reason}"
 
 

@@ -25,13 +25,18 @@ from chain.simulation.world import World
 from chain.units import DAY, HOUR, MILLISECOND, MINUTE, NEVER, SECOND, Span, TimeUs, parse_span
 from chain.wording import TYPED_SPANS, format_value, offer_choices
 
+MAX_NAMED: Final = 12
+"""How many named nodes are offered. Any other can be typed."""
 _SPAN: Final = r"-?(?:\d+(?:\.\d+)?(?:us|ms|s|m|h|d))+"
 _NODE: Final = re.compile(r"\bn([0-9]{1,6})\b")
 _NUMBER: Final = r"(\d{1,9})"
 _DECIMAL: Final = r"(\d{1,9}(?:\.\d+)?)"
 """A fraction belongs to its field too, which then says that it takes whole numbers."""
 _ALLOWED: Final = f"{', '.join(c.FAULTS)}, then where, how much and how long, as in: partition europe for 2m"
-_HOW_TO_END: Final = "To end a fault, give it a duration, as in 'partition europe for 2m'."
+_ADVICE: Final = {
+    "heal": "To end a fault, give it a duration, as in 'partition europe for 2m'.",
+    "split": "To split the network, use 'partition'.",
+}
 
 
 def parse_fault(text: str, names: NodeNames | None = None) -> c.AnyFault:
@@ -40,7 +45,7 @@ def parse_fault(text: str, names: NodeNames | None = None) -> c.AnyFault:
     head, _, duration = f" {resolved.lower()} ".partition(" for ")
     name, *words = head.split() or [""]
     if name not in c.FAULTS:
-        advice = _HOW_TO_END if name == "heal" else offer_choices(name, [*c.FAULTS])
+        advice = _ADVICE.get(name) or offer_choices(name, [*c.FAULTS])
         sentence = f"There is no fault called '{format_value(name)}'. {advice}"
         raise InvalidInput("fault", text, _ALLOWED, sentence=sentence)
     kind = c.FAULTS[name]
@@ -183,10 +188,11 @@ def _write_span(text: str) -> str:
 
 
 def list_faults(world: World, node: int) -> Iterator[c.AnyFault]:
-    """Yield the faults available in a run: for one node, for shares of the nodes, and for each region."""
+    """Yield the faults available in a run: for one node and the named ones, for shares of all, and by region."""
     present = {location.region for location in world.network.places}
     regions = [name for name, region in SLUGS.items() if region in present]
-    for where in (f"n{node:02d}", "half", "minority", *regions, "all", BRIDGE):
+    nodes = dict.fromkeys([node, *sorted(world.setup.node_names.names)[:MAX_NAMED]])
+    for where in (*(f"n{one:02d}" for one in nodes), "half", "minority", *regions, "all", BRIDGE):
         for kind in c.FAULTS.values():
             if not kind.is_offered(world, where):
                 continue

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from app.base.formatting import join_names, plural
+from app.base.formatting import plural
 from app.run.differences import NOT_OF_SETUP, list_differences, read_setup
 from app.run.new_run import warn_of_memory
 from app.run.protocols.idle_keys import find_idle_keys
@@ -39,14 +39,26 @@ def describe_idle_value(before: Scenario, scenario: Scenario, typed: Iterable[st
 
 def describe_replay(run: Simulation, scenario: Scenario) -> str:
     """Return what has been changed, and what a replay carries over."""
+    carried = _count_deeds(run)
+    replay = f"this run, with its {carried}" if carried else "this run"
+    differences = list_differences(read_setup(run), scenario)
+    if not differences:
+        return f"Change any value. “What if” then replays {replay}."
+    return f"Changed: {', '.join(map(str, differences))}. “What if” replays {replay}."
+
+
+def describe_other_deeds(upper: Simulation, lower: Simulation) -> str:
+    """Return a warning if two runs weren't given as many transactions and faults; otherwise an empty string."""
+    first, second = (_count_deeds(run) or "none" for run in (upper, lower))
+    if first == second:
+        return ""
+    return f"What you did differs too: {first} in the upper run, {second} in the lower one."
+
+
+def _count_deeds(run: Simulation) -> str:
     commands = [entry.command for entry in run.log]
     counts = {
         "transaction": sum(isinstance(command, c.SubmitTransaction) for command in commands),
         "fault": sum(isinstance(command, c.Fault) for command in commands),
     }
-    carried = [plural(count, noun) for noun, count in counts.items() if count]
-    replay = f"this run, with its {join_names(carried)}" if carried else "this run"
-    differences = list_differences(read_setup(run), scenario)
-    if not differences:
-        return f"Change any value. “What if” then replays {replay}."
-    return f"Changed: {', '.join(map(str, differences))}. “What if” replays {replay}."
+    return " and ".join(plural(count, noun) for noun, count in counts.items() if count)

@@ -26,7 +26,7 @@ SYNONYMS: Final = {
     "Undo this payment": "undo, reverse, refund, mistake, wrong recipient, unsend",
     "Futures": "branches, tree, other run, switch branch, race, redo",
     "A hundred futures": "monte carlo, probability, odds, chance, predict, forecast",
-    "What if…": "change settings, parameters, interval, block time, block size, latency, number of nodes",
+    "What if…": "change settings, parameters, interval, block time, block size, change the latency, number of nodes",
     "Try another consensus": "protocol, algorithm, switch consensus, change consensus, switch protocol, "
     "change protocol, race, pow, pos",
     "Save the run": "save, export, keep, store, download, snapshot, save file, checkpoint",

@@ -180,6 +180,8 @@ class NewRunScreen(Dialog):
             self.dismiss()
 
     def _describe(self, scenario: Scenario) -> str:
+        if self._get_draft().is_renumbered:  # nodes with the same number can't be compared
+            return RENUMBERED
         if self._is_what_if and self._base is self._present:
             return describe_replay(self.app.run_shown.simulation, scenario)
         return find_description(scenario) or scenario.title

@@ -73,6 +73,10 @@ def build_node_form(editor: NodeEditor, node: int, title: str, button: str, take
     return ParameterForm(title, "", rows, button=button, act=act, width=72)
 
 
+def _name_form(editor: NodeEditor, node: int) -> str:
+    return f"Edit {clean(editor.names.get(node))}"
+
+
 def _explain_plainly[T](change: Callable[[], T]) -> T:
     """Make a change. Its mistake is raised without the keys of a file, which a form doesn't have."""
     try:
@@ -105,7 +109,8 @@ async def ask_node_change(app: WalletProgram, node: int) -> None:
             raise Refused(problem)
         return scenario
 
-    form = build_node_form(NodeEditor(before, run.seed), node, f"Edit n{node:02d}", "Replay with this", take)
+    editor = NodeEditor(before, run.seed)
+    form = build_node_form(editor, node, _name_form(editor, node), "Replay with this", take)
     scenario = await app.push_screen_wait(NodeDialog(form))
     if scenario is not None and scenario != before:
         await replay_with(app, scenario, selected)
@@ -204,7 +209,7 @@ class PlanDialog(ChoiceDialog):
         """Edit a line."""
         kind, _, number = key.partition("/")
         if kind == _NODE:
-            self._edit_node(self._editor, int(number), f"Edit n{int(number):02d}")
+            self._edit_node(self._editor, int(number), _name_form(self._editor, int(number)))
         elif kind:
             self._edit_event(int(number) if number else None)
 

@@ -27,7 +27,7 @@ CHANGED_SETUP: Final = "The same payments and faults are played twice, under one
 LUCK: Final = "This is one run, in which luck plays a part."
 COST: Final = (
     "The row below the lanes counts for the whole network, first for the upper lane. A stale block has lost a fork, "
-    "and a reorg is one node changing to another branch."
+    "a reorg is one node changing to another branch, and a payment waits until the best chain has it."
 )
 ROWS_PER_NOTE: Final = 12
 """A window shows one note for so many of its rows. The explanation has them all."""
@@ -59,11 +59,21 @@ class RaceForm(Form):
     RaceForm .message { display: none; }
     """
 
-    def __init__(self, race: Race, notes: Sequence[str], way_to_futures: str, size: Size, *, is_tour: bool) -> None:
-        """``notes`` is what a replay couldn't carry over. The tour offers no choice, as it returns to its own run."""
+    def __init__(
+        self,
+        race: Race,
+        notes: Sequence[str],
+        way_to_futures: str,
+        size: Size,
+        *,
+        is_tour: bool,
+        is_replay: bool = True,
+    ) -> None:
+        """``notes`` is what differs besides the setups. The tour offers no choice, as it returns to its own run."""
         self._race = race
         self._notes = notes
         self._is_tour = is_tour
+        self._is_replay = is_replay
         columns = size.width
         self._heat = race.find_first_heat()
         self._separator = "\n" if columns >= CAVEAT_ROW_FROM else " "
@@ -76,7 +86,8 @@ class RaceForm(Form):
         fields += [Static(f"▲ {note}", classes="notes", markup=False) for note in shown]
         before, now = (side.name if columns >= FULL_NAMES_FROM else side.short for side in race.sides)
         self.stay = FormButton(f"Go on with {now}", lambda _: "stay", ENTER, classes="entry", compact=True)
-        buttons = [FormButton(f"Back to {before}", lambda _: "back", compact=True), self.stay]
+        way = "Back to" if is_replay else "Open"
+        buttons = [FormButton(f"{way} {before}", lambda _: "back", compact=True), self.stay]
         if is_tour:
             buttons = [FormButton("Continue the tour", lambda _: "back", ENTER, classes="entry", compact=True)]
         if not all(payment.is_from_faucet for payment in race.runs[-1].payments.values()):
@@ -91,9 +102,9 @@ class RaceForm(Form):
     def _explain(self) -> Explanation:
         protocols = dict.fromkeys(self._race.protocols)
         ideas = (f"{shown.title}: {shown.idea or shown.brief}" for shown in map(find_presentation, protocols))
-        notes = "\n".join(f"▲ {note}" for note in self._notes)
+        notes = (f"▲ {note}" for note in self._notes)
         title, setup = ("Two ways to agree on blocks", SETUP) if len(protocols) > 1 else ("What if", CHANGED_SETUP)
-        paragraphs = (notes, setup, *ideas, LEGEND, "" if self._is_tour else COST)
+        paragraphs = (*notes, setup if self._is_replay else "", *ideas, LEGEND, "" if self._is_tour else COST)
         return Explanation(title, text="\n\n".join(filter(None, paragraphs)))
 
     def name_others(self) -> str:

@@ -12,9 +12,10 @@ from textual.widgets import Static
 from app.base.models import Choice
 from app.base.storage.errors import WalletLocked
 from app.base.text import truncate
-from app.run.differences import NAMES, PROTOCOL, name_change, read_setup
+from app.run.differences import NAMES, PROTOCOL, list_differences, name_change, read_setup
 from app.run.futures.payment_comparison import RunCourse, compare_runs
 from app.run.futures.switching import ScenarioSwitch
+from app.run.futures.what_if import describe_other_deeds
 from app.run.new_run import set_protocol, warn_of_memory
 from app.run.payments.signing import sign
 from app.run.protocols.presentation import find_presentation, rank_protocols
@@ -146,8 +147,7 @@ async def replay_with(
     app.action_go(app.get_view_name())  # open pages show blocks of this run
     other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
     other.tag = session.tag.derive(branched_us=session.now_us, is_switched=True)
-    if [difference.key for difference in switch.differences] != [PROTOCOL]:  # that alone names it, too
-        other.tag.label = truncate(name_change(switch.differences), LABEL_CELLS) or "replay"
+    other.tag.label = _name_replay(app, switch, scenario)
     other.bookmarks.replace_all(session.bookmarks)
     if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
         other.own_from = 0
@@ -159,6 +159,16 @@ async def replay_with(
             await _show_comparison(app, session, courses, switch.notes, selected=selected, is_tour=is_tour)
     finally:
         app.run_shown.is_playing = was_playing
+
+
+def _name_replay(app: WalletProgram, switch: ScenarioSwitch, scenario: Scenario) -> str:
+    """Return all in which a replay differs from the first run, since changes add up. A protocol names it anyway."""
+    relatives = [future for future in app.futures if future.tag.family == app.run_shown.tag.family]
+    first = min(relatives, key=lambda future: future.tag.is_switched, default=app.run_shown)
+    differences = list_differences(read_setup(first.simulation), scenario)
+    if {difference.key for difference in (*differences, *switch.differences)} == {PROTOCOL}:
+        return ""
+    return truncate(name_change(differences), LABEL_CELLS) or "replay"
 
 
 async def _replay(
@@ -225,7 +235,7 @@ async def compare_setups(app: WalletProgram, other: Session) -> None:
         courses = await _show_progress(app, compare_runs(*runs))
     except _Cancelled:
         return
-    await _show_comparison(app, other, courses, notes=())
+    await _show_comparison(app, other, courses, [*filter(None, [describe_other_deeds(*runs)])], is_replay=False)
 
 
 async def _show_comparison(
@@ -236,8 +246,9 @@ async def _show_comparison(
     *,
     selected: Hash | None = None,
     is_tour: bool = False,
+    is_replay: bool = True,
 ) -> None:
-    """Show both runs, and let the user choose one. ``notes`` is what the replay couldn't carry over."""
+    """Show both runs, and let the user choose one. ``notes`` is what differs besides their setups."""
     own = (entry.time_us for run in (other, app.run_shown) for entry in run.simulation.log[run.own_from :])
     race = Race(
         courses,
@@ -246,7 +257,7 @@ async def _show_comparison(
         selected=selected,
         own_since_us=min(own, default=NEVER),
     )
-    form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size, is_tour=is_tour)
+    form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size, is_tour=is_tour, is_replay=is_replay)
     choice = await app.push_screen_wait(RaceDialog(form))
     if choice == "back" or (is_tour and choice is None):
         await app.switch_future(other)

@@ -6,7 +6,7 @@ repainted. Links are arcs, not real cable routes, and nodes in the same city are
 """
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -57,6 +57,7 @@ class NetworkMap(PaintedWidget, can_focus=True):
     _frame = BrailleCanvas(0, 0)
     canvas = Canvas(0, 0)
     """The top layer: nodes, names and marks on cut links."""
+    _labels_at: Mapping[Spot, int] = {}
     _glyphs_are_old = True
     _frame_is_old = True
 
@@ -132,12 +133,18 @@ class NetworkMap(PaintedWidget, can_focus=True):
         self._frame_is_old = False
 
     def _draw_glyphs(self) -> None:
+        """A label grows and may move under the mouse, so clicks go by where the labels are without it."""
+        plain = self._build_glyphs(None)
+        self._labels_at = plain.entities
+        self.canvas = plain if self.hovered is None else self._build_glyphs(self.hovered)
+        self._glyphs_are_old = False
+
+    def _build_glyphs(self, hovered: int | None) -> Canvas:
         assert self._picture
         picture = self._picture
         canvas = Canvas(self.size.width, max(1, self.size.height - 1))
         is_large = self.is_large
         chosen = self.chosen
-        hovered = self.hovered
         taken = set(picture.nodes_at)
         for x, y in picture.cut_spots:
             if (x, y) not in taken:
@@ -155,8 +162,7 @@ class NetworkMap(PaintedWidget, can_focus=True):
             for node in self.view.nodes:
                 if node not in marked:
                     _put_label(canvas, picture.spots[node.node], taken, node, is_large)
-        self.canvas = canvas
-        self._glyphs_are_old = False
+        return canvas
 
     def render_lines(self, crop: Region) -> list[Strip]:
         """Draw the layers that are old."""
@@ -229,9 +235,10 @@ class NetworkMap(PaintedWidget, can_focus=True):
             self.border_subtitle = self.node_layout
 
     def get_entity(self, x: int, y: int) -> int | None:
-        """Return the node in a cell or next to it."""
+        """Return the node in a cell or next to it, or else the one whose label is there."""
         nodes = self._get_picture().nodes_at
-        return next((nodes[x + dx, y] for dx in (0, -1, 1) if (x + dx, y) in nodes), None)
+        near = (nodes[x + dx, y] for dx in (0, -1, 1) if (x + dx, y) in nodes)
+        return next(near, self._labels_at.get((x, y)))
 
     def on_focus(self) -> None:
         """Select the first node if none is selected."""
@@ -266,7 +273,7 @@ def _put_label(canvas: Canvas, spot: Spot, taken: set[Spot], node: MapNode, is_l
         cells = _get_cells((start - 1, y), width + 2)
         if not (cells - {spot}) & taken and start >= 0 and start + width <= canvas.width:
             taken |= cells
-            canvas.put(start, y, text, pen)
+            canvas.put(start, y, text, pen, node.node)
             return
 
 
@@ -281,7 +288,7 @@ def _put_marked_label(canvas: Canvas, spot: Spot, taken: set[Spot], node: MapNod
     options = [*beside, *around] or [(x + 1, y)]
     start = min(options, key=lambda option: len(_get_cells(option, width) & taken))
     taken |= _get_cells(start, width)
-    canvas.put(*start, text, pen)
+    canvas.put(*start, text, pen, node.node)
 
 
 def _get_cells(start: Spot, width: int) -> set[Spot]:

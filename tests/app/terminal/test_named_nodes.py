@@ -7,13 +7,15 @@ from rich.cells import cell_len
 
 from app.base.entities import Entity
 from app.run.address_holders import Holders
+from app.run.commands.command_words import describe_command
 from app.run.saves.starting import read_shipped_scenario
+from app.run.session import Session
 from app.terminal.views.network.diagram import DiagramPage
 from app.views.explorer.pages import LISTS
 from chain.scenario import build, load_scenario
 from chain.simulation.commands import Partition, StartNode, Stop
 from chain.simulation.double_spend_attack import get_people
-from chain.units import Address
+from chain.units import SECOND, Address
 from tests.helpers.named_nodes import NAMES, write_named
 from tests.helpers.screen_tour import ScreenTour
 from tests.helpers.terminal_flaws import iter_finish_flaws
@@ -50,6 +52,25 @@ async def test_the_message_diagram_has_names(tmp_path: Path) -> None:
         player.app.push_screen(DiagramPage())
         await player.see(*NAMES, " runs on_")
         await Reader(player).inspect("the diagram")
+
+
+async def test_a_click_on_a_name_selects_its_node_and_faults_offer_every_name(tmp_path: Path) -> None:
+    async with play(tmp_path, (120, 36), ("network",), scenario="cafe") as player:
+        await player.click("Newcomer")
+        await player.see("Newcomer (n05)")
+        await player.press("f", "enter")
+        await player.see("which nodes?", "in London", "in Singapore")
+
+
+def test_a_node_that_is_off_is_not_said_to_be_connected() -> None:
+    session = Session(build(read_shipped_scenario("cafe")))
+    for node in "n03", "n05":  # the second hasn't joined yet
+        session.simulation.submit(Partition(where=node, duration="5s"))
+        session.simulation.run_until(session.simulation.now_us + 10 * SECOND)
+    history = session.simulation.history
+    said = [describe_command(session.simulation.world, command, "") for command in history.commands.values()]
+    assert "Bruno is connected again." in said
+    assert "The split has ended, but Newcomer is switched off." in said
 
 
 async def test_faults_the_search_and_refusals_have_names(tmp_path: Path) -> None:

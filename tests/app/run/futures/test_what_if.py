@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from app.base.formatting import format_span
 from app.run.address_holders import Holders
+from app.run.advice import explain_beside_field
 from app.run.differences import list_differences, name_sides, read_setup
 from app.run.futures.payment_comparison import compare_runs
 from app.run.futures.switching import ScenarioSwitch
@@ -14,6 +15,7 @@ from app.run.futures.what_if import describe_idle_value
 from app.run.new_run import build_scenario, list_other_settings, set_protocol
 from app.run.payments.signing import sign, sign_action
 from app.run.saves.starting import read_shipped_scenario
+from app.terminal.timeline.switching import compare_setups
 from app.timeline.race import Race
 from chain.errors import ChainroomError, InvalidScenario
 from chain.lab.chaos.transactions import INITCODE
@@ -26,7 +28,7 @@ from chain.simulation.report import compute_report
 from chain.simulation.signer import Signer
 from chain.units import COIN, SECOND, Address
 from tests.helpers.quiet_pilot import in_menu
-from tests.helpers.wallet_player import play
+from tests.helpers.wallet_player import play, play_with_coins
 
 USER = Signer(bytes(range(32)))
 FRIEND = Address(bytes(20 * [7]))
@@ -236,6 +238,12 @@ def test_runs_are_named_by_what_differs(typed, names):
     assert [side.name for side in name_sides(sandbox, build_scenario(sandbox, typed))] == names
 
 
+def test_a_mistyped_key_gets_a_suggestion():
+    with pytest.raises(InvalidScenario) as raised:
+        build_scenario(read_shipped_scenario("sandbox"), {"other": "trafic.rate_per_s=8"})
+    assert "Did you mean 'traffic'?" in explain_beside_field(raised.value)
+
+
 def test_several_keys_are_typed_in_one_line():
     event = 'event=[{at = "1m", command="stop", where="n01"}]'
     assert list_other_settings(f"a.b = [1, 2], c=3 --set {event}; d=x") == ["a.b = [1, 2]", "c=3", event, "d=x"]
@@ -272,7 +280,26 @@ async def test_the_result_is_a_future_that_is_compared_again_after_a_restart(tmp
         await player.press(*in_menu("Futures"))
         await player.see("  sandbox  ", "  confirmations 2  ")
         await player.press("up", "f3")
-        await player.see("confirmations 6 and confirmations 2", "Back to confirmations 6")
+        await player.see("confirmations 6 and confirmations 2", "Open confirmations 6")
+
+
+async def test_changes_add_up_in_the_name_and_a_later_payment_is_not_blamed_on_a_setup(tmp_path):
+    async with play_with_coins(tmp_path, scenario="sandbox") as player:
+        first = player.app.run_shown
+        for keys in [*"3s"], ["up", *"nodes.hash_rate_per_s=2000000000000"]:
+            await player.press("escape", *in_menu("What if"))
+            await player.see("Change any value")
+            await player.press(*keys, "f3")
+            await player.see("luck plays a part")
+        assert player.app.run_shown.tag.label == "interval 3s, hash rate 2 TH/s"
+        await player.press("escape")
+        await player.pay("Omar", "3")
+        await player.sign()
+        player.app.start(compare_setups, player.app, first)
+        await player.see(
+            "Your payment to Omar was sent only in “interval 3s etc.”",
+            "none in the upper run, 1 transaction in the",
+        )
 
 
 async def test_the_row_of_the_present_protocol_leads_there_and_a_long_replay_is_cancelled(start_still):

@@ -3,6 +3,7 @@
 import pytest
 from textual.widgets import Input
 
+from app.run.commands.caveats import describe_network
 from app.run.differences import list_differences
 from app.run.saves.starting import read_shipped_scenario
 from app.run.setups.nodes import NodeEditor
@@ -92,6 +93,13 @@ async def fill(app, pilot, title, **values):
     await app.wait_until(lambda: app.screen is not dialog)
 
 
+def test_a_payment_through_a_node_that_has_not_joined_is_warned_of():
+    assert "through Newcomer, which joins only at 3m" in describe_network(
+        plan_line(CAFE, "2m Newcomer pays Ana 1")[0], 1
+    )
+    assert not describe_network(plan_line(CAFE, "3m Newcomer pays Ana 1").scenario, 1)
+
+
 async def test_a_line_of_named_nodes_is_built_and_played_without_a_file(start_still):
     async with start_still((80, 24), 5) as (app, pilot):
         before = app.run_shown
@@ -129,7 +137,7 @@ async def test_a_change_on_a_nodes_page_replays_the_run_and_a_new_name_compares_
         await pilot.press("enter")
         await app.wait_until(lambda: "Mallory (n00)" in app.get_text())
         await pilot.press("e")
-        await fill(app, pilot, "Edit n00", share="40 %")
+        await fill(app, pilot, "Edit Mallory", share="40 %")
         await app.wait_until(lambda: "Mallory share 40 %" in app.get_text())
 
 

@@ -8,7 +8,6 @@ from app.terminal.course.questions import GuessDialog, OptionsForm
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog
 from app.terminal.views.contracts.source_area import SourceArea
-from tests.helpers.quiet_pilot import in_menu
 
 
 async def test_the_selected_line_is_shown_in_full_and_searchable(start_still: Any) -> None:
@@ -35,12 +34,15 @@ async def test_the_selected_line_is_shown_in_full_and_searchable(start_still: An
 
 async def test_a_short_list_filters_and_enter_takes_no_other_line_for_an_impossible_one(start_still: Any) -> None:
     async with start_still((80, 24), seconds=0, views=("network",)) as (app, pilot):
-        await pilot.press(*in_menu("another consensus"))
+        chosen = []
+        choices = [Choice("raft", "Raft"), Choice("work", "Proof of Work", "too large", is_possible=False)]
+        app.push_screen(ChoiceDialog("Which?", choices), chosen.append)
+        await pilot.pause()
         await pilot.type("proof of work")
         await pilot.press("enter")
-        assert "in use now" in app.get_text()
+        assert "too large" in app.get_text()
         await pilot.press("ctrl+u", *"raft", "enter")
-        await app.wait_until(lambda: app.world.consensus.name == "raft")
+        await app.wait_until(lambda: chosen == ["raft"])
 
 
 async def test_drop_downs_and_answers_filter(start_still: Any) -> None:
