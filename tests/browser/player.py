@@ -122,7 +122,7 @@ class Player:
 
     async def perform(self, gesture: Gesture) -> None:
         control = self.find(gesture.control)
-        assert await control.count(), f"the figure draws no control “{gesture.control}”"
+        await expect(control, f"the figure draws no control “{gesture.control}”").not_to_have_count(0)
         kind = await control.evaluate("control => control.type")
         if kind == "button":
             await self.tap(control)
