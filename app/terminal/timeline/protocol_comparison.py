@@ -8,6 +8,7 @@ from textual.geometry import Size
 from textual.widget import Widget
 from textual.widgets import Static
 
+from app.base.commands import name_key
 from app.base.models import Explanation
 from app.run.protocols.presentation import find_presentation
 from app.terminal.shell.forms import Dialog, Form, FormButton
@@ -42,7 +43,8 @@ def _choose_notes(notes: Sequence[str], most: int) -> Sequence[str]:
     """Return the notes that there is room for, and how to read the others."""
     if len(notes) <= most + 1:
         return notes
-    return [*notes[:most], f"{len(notes) - most} more things were adjusted or skipped. Press ? to list them."]
+    way = f"Press {name_key('thing.why')} to list them."
+    return [*notes[:most], f"{len(notes) - most} more things were adjusted or skipped. {way}"]
 
 
 class RaceForm(Form):

@@ -168,7 +168,7 @@ async def test_a_click_on_the_protocol_replays_the_run_and_keeps_both(start_stil
         assert app.payments.compute_account(app.wallets.account.address).balance.spendable == 100 * COIN
 
         await pilot.press(*in_menu("Futures"), "up", "f3")
-        await app.wait_until(lambda: "Back to Proof of Work" in app.get_text())
+        await app.wait_until(lambda: "Open Proof of Work" in app.get_text())
         await pilot.pause()
         await pilot.press("left", "enter")
         await app.wait_until(lambda: app.run_shown is first)
