@@ -93,4 +93,4 @@ async def test_a_command_works_on_a_view_that_the_window_has_never_had_room_for(
     async with start_still((50, 10)) as (app, pilot):
         await pilot.press("7")
         await app.run_action("export('csv')", app.get_view())
-        assert app.get_view().get_curve().label
+        await app.wait_until(lambda: app.get_view().get_curve().label)  # the chain is read in slices of real time
