@@ -102,10 +102,11 @@ class Race:
         self.names = [side.name for side in self.sides]
         self._holders = holders
         known = {key: course for run in reversed(runs) for key, course in run.payments.items()}
-        own = {key: course for key, course in known.items() if not course.is_from_faucet}
+        planned = {key: course for key, course in known.items() if course.planned_payer}
+        own = {key: course for key, course in known.items() if not course.is_from_faucet and key not in planned}
         shared = {key: course for key, course in known.items() if all(key in run.payments for run in runs)}
-        self._payments = own or shared
-        chosen = {key: course for key, course in (own | shared).items() if course.id == selected}
+        self._payments = own or planned or shared
+        chosen = {key: course for key, course in (own | planned | shared).items() if course.id == selected}
         self._selected = next(iter(chosen), None)
         self._payments |= chosen
         by_time = sorted(self._payments, key=lambda key: self._payments[key].sent_us)
@@ -220,8 +221,12 @@ class Race:
             return "the faucet's payment"
         phrase = describe_action(read_transfer(payment.action) or payment.action, self._holders)
         what = f"payment to {clean(phrase.object, PAYEE_LETTERS)}" if phrase.verb == "pay" else "transaction"
-        whose = "your" if payment.sent_us >= self._own_since_us else "the"
-        return f"{whose} {which}{what}"
+        return f"{self._name_owner(payment)} {which}{what}"
+
+    def _name_owner(self, payment: PaymentCourse) -> str:
+        if payment.planned_payer:
+            return f"{clean(self._holders.describe(payment.planned_payer), PAYEE_LETTERS)}'s"
+        return "your" if payment.sent_us >= self._own_since_us else "the"
 
     def _count_blocks(self, at_us: TimeUs) -> str:
         counts = []

@@ -23,6 +23,7 @@ from chain.ledger.actions import Action, Transfer
 from chain.ledger.transaction import decode_transaction
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation import commands as c
+from chain.simulation.double_spend_attack import get_people
 from chain.simulation.facts import is_included, is_never_final
 from chain.simulation.fault_kinds import HEAD_START_US
 from chain.simulation.joining import Joining
@@ -70,6 +71,8 @@ class PaymentCourse(NamedTuple):
     """Whether the network is still split in the end, and running nodes lack it."""
     lacks_coins: bool = False
     """Whether it was refused because of its sender's balance."""
+    planned_payer: Address | None = None
+    """The simulated person who makes it, if the scenario has planned it."""
 
     @property
     def sent_us(self) -> int:
@@ -209,6 +212,7 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
     seen = Counter[tuple[bytes, int]]()
     for index, command in world.history.commands.items():
         action: Action
+        planned_payer = None
         if isinstance(command, c.RequestCoins):
             action = Transfer(Address(command.address), command.amount)
             name = command.address, command.amount
@@ -219,6 +223,7 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
         elif isinstance(command, Pay):
             action = read_planned(world, command)
             name = encode(action), command.payer
+            planned_payer = get_people(world)[command.payer].address
         else:
             continue
         event = world.history.records[index + 1]
@@ -232,6 +237,7 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
             reason=event.reason,
             turns=(Turn(event.time_us, "waiting" if is_accepted else "dropped"),),
             lacks_coins=event.rule == "ledger/balance",
+            planned_payer=planned_payer,
         )
         yield (*name, seen[name]), course
         seen[name] += 1
