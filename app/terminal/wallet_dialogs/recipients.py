@@ -1,7 +1,7 @@
 """Whom an account can pay by name, and what a typed recipient means.
 
-A recipient is an address, a payment link, or the name of a contact, an account or a simulated user, or else the whole
-name of a deployed contract.
+A recipient is an address, a payment link, or the name of a contact, an account, a simulated user or a named node, or
+else the whole name of a deployed contract.
 """
 
 import unicodedata
@@ -16,7 +16,7 @@ from textual.await_complete import AwaitComplete
 from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, find_invisible
-from app.run.address_holders import Holders, write_address
+from app.run.address_holders import Holder, Holders, write_address
 from app.run.contracts.names import is_whole_name, suggesting_first
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -49,10 +49,11 @@ def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount
     mine = [Recipient(contact.label, "address book", contact.address) for contact in wallets.contacts]
     mine += [Recipient(other.label, get_kind(other), other.address) for other in wallets.accounts if other != account]
     known = {account.address, *(recipient.address for recipient in mine)}
+    nodes = {Holder(name, "miner") for name in app.world.setup.node_names.names.values()}
     people = [
         Recipient(holders.name_payee(holder), holder.kind, address)
         for address, holder in holders.search("", 200)
-        if holder.kind in ("participant", "person") and address not in known
+        if (holder.kind in ("participant", "person") or holder in nodes) and address not in known
     ]
     address_counts = Counter(name for name, _ in {(recipient.name, recipient.address) for recipient in mine})
     shared = {name for name, count in address_counts.items() if count > 1}
