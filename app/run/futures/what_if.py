@@ -49,10 +49,10 @@ def describe_replay(run: Simulation, scenario: Scenario) -> str:
 
 def describe_other_deeds(upper: Simulation, lower: Simulation) -> str:
     """Return a warning if two runs weren't given as many transactions and faults; otherwise an empty string."""
-    first, second = (_count_deeds(run) or "none" for run in (upper, lower))
+    first, second = (_count_deeds(run) or "no transaction or fault" for run in (upper, lower))
     if first == second:
         return ""
-    return f"What you did differs too: {first} in the upper run, {second} in the lower one."
+    return f"The runs differ in more than their setup: {first} in the upper one, {second} in the lower."
 
 
 def _count_deeds(run: Simulation) -> str:

@@ -298,8 +298,23 @@ async def test_changes_add_up_in_the_name_and_a_later_payment_is_not_blamed_on_a
         player.app.start(compare_setups, player.app, first)
         await player.see(
             "Your payment to Omar was sent only in “interval 3s etc.”",
-            "none in the upper run, 1 transaction in the",
+            "more than their setup: no transaction or fault in the",
         )
+
+
+@pytest.mark.parametrize(("payee", "subject"), [("", "Ana's payment to Café"), ("Mei", "your payment to Mei")])
+async def test_a_planned_payment_is_its_persons_and_gives_way_to_the_users(tmp_path, payee, subject):
+    async with play_with_coins(tmp_path, (120, 36), "cafe", ("network", "wallet")) as player:
+        if payee:
+            await player.pay(payee, "3")
+            await player.sign()
+        assert player.session.now_us < 58 * SECOND
+        await player.advance(60)
+        await player.press("escape", "1", *in_menu("What if"))
+        await player.see("Change any value")
+        await player.press(*"3s", "f3")
+        await player.see("luck plays a part")
+        assert subject in player.text, player.text
 
 
 async def test_the_row_of_the_present_protocol_leads_there_and_a_long_replay_is_cancelled(start_still):
