@@ -46,8 +46,7 @@ def read_words(reader: TomlReader, table: dict[str, Any], defaults: Mapping[str,
     """Return a scenario's table with numbers for its words. ``defaults`` has nodes, people and decimals."""
     network, traffic, ledger = (_get_table(table, key) for key in ("network", "traffic", "ledger"))
     nodes = NodeNames(_get_number(network, "nodes", defaults), _collect_names(table.get("node")))
-    given = traffic.get("names", ())
-    given = [name if isinstance(name, str) else "" for name in (given if isinstance(given, list | tuple) else [given])]
+    given = _list_texts(traffic.get("names", ()))
     people_count = _get_number(traffic, "people", defaults)
     changed: dict[str, Any] = {}
     if (named := _name_payers(given, nodes, table.get("event"), people_count)) != given:
@@ -76,6 +75,12 @@ def _name_payers(given: list[str], nodes: NodeNames, events: Any, people_count: 
         if fold_name(name) in wanted and node < people_count and not names.get(node):
             names[node] = name
     return [names.get(rank, "") for rank in range(max(names, default=-1) + 1)]
+
+
+def _list_texts(value: Any) -> list[str]:
+    """Return a list or a single value as a list, in which anything but a text is empty."""
+    entries = value if isinstance(value, list | tuple) else [value]
+    return [entry if isinstance(entry, str) else "" for entry in entries]
 
 
 def _drop_percent_sign(entry: Any) -> Any:

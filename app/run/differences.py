@@ -10,7 +10,7 @@ from rich.cells import cell_len
 
 from app.base.formatting import format_hashes
 from app.base.text import clean, truncate
-from app.run.new_run import LATENCY, describe_latency, name_key, set_protocol
+from app.run.new_run import HASH_RATE, LATENCY, describe_latency, name_key, set_protocol
 from app.run.protocols.presentation import find_presentation
 from chain.errors import InvalidScenario
 from chain.rules_version import RULES_VERSION
@@ -160,7 +160,7 @@ def _show(key: str, values: dict[str, Any]) -> str:
     if key not in values:
         return "" if key.startswith("consensus.") else "unset"
     value = values[key]
-    if key == "nodes.hash_rate_per_s":
+    if key == HASH_RATE:
         return f"{format_hashes(value)}/s"
     if isinstance(value, float):
         return f"{value:g}"

@@ -46,6 +46,7 @@ LATENCY: Final = "latency"
 """The field for ``network.delay_model`` and ``network.delay_us``."""
 MEASURED: Final = "measured"
 BLOCK_SIZE: Final = "ledger.gas_limit"
+HASH_RATE: Final = "nodes.hash_rate_per_s"
 OTHER: Final = "other"
 """The field for any keys, as ``--set`` takes them."""
 _LABELS: Final = {"access.kind": "access", BLOCK_SIZE: "block size", "traffic.rate_per_s": "traffic"}
@@ -110,11 +111,13 @@ def describe_adaptation(before: Scenario, after: Scenario) -> list[str]:
         notes.append("With another number of nodes, their links and places are drawn anew.")
     if old.protocol == new.protocol:
         return notes
-    if old.interval < MIN_INTERVAL_US == new.interval:
+    is_interval_raised = old.interval < MIN_INTERVAL_US and new.interval == MIN_INTERVAL_US
+    if is_interval_raised:
         notes.append(
             f"Blocks are now made every {format_span(new.interval)} instead of every {format_span(old.interval)}."
         )
-    if getattr(old, "mining", "") == "manual" != getattr(new, "mining", ""):
+    was_manual, is_manual = (getattr(parameters, "mining", "") == "manual" for parameters in (old, new))
+    if was_manual and not is_manual:
         notes.append("Blocks are now made automatically, not only on request.")
     if is_mined(old) and not is_mined(new) and len(set(compute_hash_rates(before, before.seed).values())) > 1:
         notes.append(f"{title} has no mining, so faster computers gain nothing under it.")

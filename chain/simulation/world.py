@@ -109,7 +109,7 @@ class WorldSetup:
     """Initial permissions."""
     node_names: NodeNames
     person_names: PersonNames
-    """For those who show the run. The engine reads neither."""
+    """For those who show the run. No rule reads either."""
     locations: Mapping[int, str]
     """The cities or regions that have been chosen for nodes."""
     rules_version: int = RULES_VERSION

@@ -18,6 +18,7 @@ from app.run.commands.caveats import describe_network
 from app.run.differences import read_setup
 from app.run.futures.what_if import describe_idle_value, describe_replay, find_obstacle
 from app.run.new_run import (
+    HASH_RATE,
     OTHER,
     RunParameter,
     build_scenario,
@@ -49,7 +50,6 @@ from chain.scenario import Scenario, get_consensus_parameters
 from chain.simulation.commands import RequestCoins
 
 DEFAULT: Final = "classroom"
-HASH_RATE: Final = "nodes.hash_rate_per_s"
 NODES: Final = "network.nodes"
 INTERVAL_ID: Final = "consensus-interval"
 PLAN_KEY: Final = "f2"

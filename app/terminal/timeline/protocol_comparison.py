@@ -106,8 +106,13 @@ class RaceForm(Form):
         ideas = (f"{shown.title}: {shown.idea or shown.brief}" for shown in map(find_presentation, protocols))
         notes = (f"▲ {note}" for note in self._notes)
         title, setup = ("Two ways to agree on blocks", SETUP) if len(protocols) > 1 else ("What if", CHANGED_SETUP)
-        paragraphs = (*notes, setup if self._is_replay else "", *ideas, LEGEND, "" if self._is_tour else COST)
-        return Explanation(title, text="\n\n".join(filter(None, paragraphs)))
+        paragraphs = [*notes]
+        if self._is_replay:  # other runs may not have the same payments
+            paragraphs.append(setup)
+        paragraphs += [*ideas, LEGEND]
+        if not self._is_tour:
+            paragraphs.append(COST)
+        return Explanation(title, text="\n\n".join(paragraphs))
 
     def name_others(self) -> str:
         """Return which payments are shown next; nothing if there are no others."""
