@@ -9,12 +9,13 @@ from msgspec.structs import replace
 from rich.cells import cell_len
 
 from app.base.formatting import format_hashes
+from app.base.storage.saves import SaveDocument
 from app.base.text import clean, truncate
 from app.run.new_run import HASH_RATE, LATENCY, describe_latency, name_key, set_protocol
 from app.run.protocols.presentation import find_presentation
 from chain.errors import InvalidScenario
 from chain.rules_version import RULES_VERSION
-from chain.scenario import Scenario, get_consensus_parameters, read_names, to_table
+from chain.scenario import Scenario, convert_scenario, get_consensus_parameters, read_names, to_table
 from chain.simulation.simulation import Simulation
 
 PROTOCOL: Final = "consensus.protocol"
@@ -78,9 +79,18 @@ class Side(NamedTuple):
 
 def read_setup(run: Simulation) -> Scenario:
     """Return a run's scenario, with those defaults of its rules version written out that have changed since."""
-    scenario = run.scenario
-    assert isinstance(scenario, Scenario)
-    own, present = (_read_parameters(scenario, version) for version in (run.rules_version, RULES_VERSION))
+    assert isinstance(run.scenario, Scenario)
+    return _write_out_defaults(run.scenario, run.rules_version)
+
+
+def read_saved_setup(document: SaveDocument) -> Scenario:
+    """Return the same for a saved run. Raises InvalidScenario."""
+    version = document["rules_version"]
+    return _write_out_defaults(convert_scenario(document["scenario"], version), version)
+
+
+def _write_out_defaults(scenario: Scenario, rules_version: int) -> Scenario:
+    own, present = (_read_parameters(scenario, version) for version in (rules_version, RULES_VERSION))
     earlier = {key: value for key, value in own.items() if value != present[key]}
     return replace(scenario, consensus=scenario.consensus | earlier)
 

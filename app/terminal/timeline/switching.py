@@ -3,6 +3,7 @@
 import asyncio
 import time
 from collections.abc import Generator, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Final
 
@@ -12,13 +13,14 @@ from textual.widgets import Static
 from app.base.models import Choice
 from app.base.storage.errors import WalletLocked
 from app.base.text import truncate
-from app.run.differences import NAMES, PROTOCOL, list_differences, name_change, read_setup
+from app.run.differences import NAMES, PROTOCOL, list_differences, name_change, read_saved_setup, read_setup
 from app.run.futures.payment_comparison import RunCourse, compare_runs
 from app.run.futures.switching import ScenarioSwitch
 from app.run.futures.what_if import describe_other_deeds
 from app.run.new_run import set_protocol, warn_of_memory
 from app.run.payments.signing import sign
 from app.run.protocols.presentation import find_presentation, rank_protocols
+from app.run.saves.states import find_state, list_states
 from app.run.session import Session
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TALL_ROWS, Dialog, Form
@@ -163,12 +165,22 @@ async def replay_with(
 
 def _name_replay(app: WalletProgram, switch: ScenarioSwitch, scenario: Scenario) -> str:
     """Return all in which a replay differs from the first run, since changes add up. A protocol names it anyway."""
-    relatives = [future for future in app.futures if future.tag.family == app.run_shown.tag.family]
-    first = min(relatives, key=lambda future: future.tag.is_switched, default=app.run_shown)
-    differences = list_differences(read_setup(first.simulation), scenario)
+    differences = list_differences(_find_first_setup(app), scenario)
     if {difference.key for difference in (*differences, *switch.differences)} == {PROTOCOL}:
         return ""
     return truncate(name_change(differences), LABEL_CELLS) or "replay"
+
+
+def _find_first_setup(app: WalletProgram) -> Scenario:
+    """Return the setup of the run from which the open one descends. If that is gone, return the open one's."""
+    shown = app.run_shown
+    for future in (shown, *app.futures):
+        if future.tag.id == shown.tag.family:
+            return read_setup(future.simulation)
+    with suppress(ChainroomError):  # it may need a protocol file that isn't loaded
+        if state := find_state(list_states(app.saves, shown.simulation.seed), shown.tag.family):
+            return read_saved_setup(state.document)
+    return read_setup(shown.simulation)
 
 
 async def _replay(

@@ -283,14 +283,30 @@ async def test_the_result_is_a_future_that_is_compared_again_after_a_restart(tmp
         await player.see("confirmations 6 and confirmations 2", "Open confirmations 6")
 
 
+async def test_changes_add_up_in_the_name_after_a_restart(tmp_path, monkeypatch):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    async with play(tmp_path, (80, 24), ("network", "wallet"), scenario="sandbox") as player:
+        await player.press("3", "f")
+        await player.advance(30)
+        await ask_what_if(player, *"3s")
+        await player.app.autosave.save_run()
+    async with play(tmp_path, (80, 24)) as player:
+        await ask_what_if(player, "up", *"network.nodes=8")
+        assert player.app.run_shown.tag.label == "interval 3s, nodes 8"
+
+
+async def ask_what_if(player, *keys):
+    await player.press("escape", *in_menu("What if"))
+    await player.see("Change any value")
+    await player.press(*keys, "f3")
+    await player.see("luck plays a part")
+
+
 async def test_changes_add_up_in_the_name_and_a_later_payment_is_not_blamed_on_a_setup(tmp_path):
     async with play_with_coins(tmp_path, scenario="sandbox") as player:
         first = player.app.run_shown
-        for keys in [*"3s"], ["up", *"nodes.hash_rate_per_s=2000000000000"]:
-            await player.press("escape", *in_menu("What if"))
-            await player.see("Change any value")
-            await player.press(*keys, "f3")
-            await player.see("luck plays a part")
+        await ask_what_if(player, *"3s")
+        await ask_what_if(player, "up", *"nodes.hash_rate_per_s=2000000000000")
         assert player.app.run_shown.tag.label == "interval 3s, hash rate 2 TH/s"
         await player.press("escape")
         await player.pay("Omar", "3")
