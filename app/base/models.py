@@ -472,6 +472,15 @@ class Choice(NamedTuple):
     """The longer text, which is shown below the list while the line is highlighted."""
 
 
+class Statement(NamedTuple):
+    """A sentence about something that goes on. A listener hears it once, and then only what changes."""
+
+    topic: str
+    text: str
+    news: str = ""
+    """The part that can change, as a sentence of its own."""
+
+
 class Milestone(NamedTuple):
     """An event in the history of an entity."""
 

@@ -231,6 +231,21 @@ def _check_encoding(_ctx: click.Context, _option: click.Parameter, encoding: str
     return encoding
 
 
+class TargetFile(click.Path):
+    """A file that a command writes."""
+
+    def __init__(self) -> None:
+        super().__init__(path_type=Path)
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        """Refuse a folder. A file would otherwise get the name of one that is missing."""
+        from app.base.storage.file_names import names_folder
+
+        if isinstance(value, str) and value != STANDARD_STREAM and names_folder(value):
+            raise click.ClickException(f"{value} means a folder. Add the name of the file to write.")
+        return super().convert(value, param, ctx)
+
+
 debug_option = click.option(
     "--debug",
     is_flag=True,

@@ -9,7 +9,7 @@ import click
 from app.base.storage.atomic import write_new
 from app.base.storage.installation import name_command
 from app.base.storage.paths import get_shipped_manual
-from app.cli.base import json_option, print_result, print_text, seed_option, work_through
+from app.cli.base import TargetFile, json_option, print_result, print_text, seed_option, work_through
 from app.cli.chosen_checks import choose_checks
 from app.cli.root import cli
 from app.cli.sources import read_scenario
@@ -39,7 +39,7 @@ EXAMPLE = (
     metavar="NAME|PATH",
     help="With --chaos: test one protocol, or each file in a folder. Runs the files' code.",
 )
-@click.option("--starter", metavar="FILE", type=click.Path(path_type=Path), help="Write the workshop's starter file.")
+@click.option("--starter", metavar="FILE", type=TargetFile(), help="Write the workshop's starter file.")
 @seed_option
 @json_option
 def check_theory(

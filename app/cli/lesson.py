@@ -8,6 +8,7 @@ from typing import Any
 import click
 
 from app.cli.base import (
+    TargetFile,
     ascii_option,
     encoding_option,
     force_option,
@@ -191,9 +192,7 @@ def draft_lesson(save: str, with_notes: bool) -> None:
     metavar="URL",
     help="Address of the published browser version, for links [default: CHAINROOM_SITE].",
 )
-@click.option(
-    "--csv", "target", type=click.Path(path_type=Path), help="Output file for the class list with links added."
-)
+@click.option("--csv", "target", type=TargetFile(), help="Output file for the class list with links added.")
 @code_option
 @resit_option
 @click.option(
@@ -221,9 +220,7 @@ def assign_lesson(**options: Any) -> None:
 @lesson.command("scorm", short_help="Write a SCORM package of lessons for a learning platform.")
 @click.argument("names", nargs=-1, required=True, shell_complete=offer("lesson"))
 @click.option("--site", metavar="URL", help="Address of the browser version [default: CHAINROOM_SITE].")
-@click.option(
-    "--out", "target", type=click.Path(path_type=Path), help="File for the package [default: NAME-scorm.zip]."
-)
+@click.option("--out", "target", type=TargetFile(), help="File for the package [default: NAME-scorm.zip].")
 @code_option
 @resit_option
 @force_option
@@ -254,7 +251,7 @@ def write_scorm(
 
 @lesson.command("grade", short_help="Grade saved homework.")
 @click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path))
-@click.option("--csv", "target", default="grades.csv", type=click.Path(path_type=Path), help="File for the table.")
+@click.option("--csv", "target", default="grades.csv", type=TargetFile(), help="File for the table.")
 @click.option(
     "--class",
     "students",
@@ -283,9 +280,7 @@ def write_scorm(
     is_flag=True,
     help="Also print and save a summary of the students' first answers.",
 )
-@click.option(
-    "--marks", type=click.Path(path_type=Path), help="File for the class list with marks [default: LIST-marks.csv]."
-)
+@click.option("--marks", type=TargetFile(), help="File for the class list with marks [default: LIST-marks.csv].")
 @click.option(
     "--column",
     default="",

@@ -17,10 +17,12 @@ from app.cli.base import (
     print_table,
     print_text,
     saves_option,
+    show_progress,
 )
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.cli.secrets import PasswordSource, password_options
+from app.terminal.exporting.formats import HANDOUT, LESSON_NOTES, SAVE, Format, find_format
 
 if TYPE_CHECKING:
     from app.base.storage.saves import SaveDocument, SaveEntry
@@ -28,23 +30,7 @@ if TYPE_CHECKING:
     from app.server.classroom.keys import ClassKeys
     from chain.replay import Bookmark
 
-FORMATS = {
-    ".png": "app.terminal.recording:draw_picture",
-    ".svg": "app.terminal.recording:draw_picture",
-    ".cast": "app.terminal.recording:build_film",
-    ".html": "app.web.handout:build_handout",
-    ".csv": "app.run.saves.table:build_table",
-}
-"""The function that makes a file, by its suffix."""
-_OTHER_FORMATS = (
-    *(".jpg", ".jpeg", ".gif", ".webp", ".bmp", ".mp4", ".webm", ".mov", ".avi"),
-    *(".pdf", ".htm", ".md", ".doc", ".docx", ".odt", ".ppt", ".pptx", ".odp"),
-    *(".tsv", ".xls", ".xlsx", ".ods", ".xml", ".toml", ".yaml", ".zip", ".gz"),
-)
-"""Whoever names one of these expects that format, and would get a save file that its programs can't open."""
-_HANDOUT = ".html"
-_SCREENS = (".png", ".svg", ".cast")
-"""The formats that show the terminal, whose header names the save."""
+_STEPS = 100
 _CLASS_LEFT_OUT = "Left out: the class's answers and keys. Names and payments are part of its run, so they stay."
 
 
@@ -139,7 +125,7 @@ def _list_bookmarks(document: SaveDocument) -> list[Bookmark]:
 
 @saves.command("export", short_help="Copy a saved run to a file.")
 @click.argument("name", shell_complete=offer("save"))
-@click.argument("target", type=click.Path(path_type=Path))
+@click.argument("target", type=click.Path())
 @click.option(
     "--with-keys",
     is_flag=True,
@@ -156,74 +142,82 @@ def _list_bookmarks(document: SaveDocument) -> list[Bookmark]:
 @saves_option
 def export_save(
     name: str,
-    target: Path,
+    target: str,
     with_keys: bool,
     with_notes: bool,
     without_notes: bool,
     password: PasswordSource,
     force: bool,
 ) -> None:
-    """Copy the saved run NAME to TARGET, a file or a directory.
+    """Copy the saved run NAME to TARGET, a file or a folder. A name that ends in a slash is a folder.
 
-    The suffix selects the format: .cast for an asciinema recording, .html for a handout with a picture of every
-    bookmark, .png or .svg for a picture of the end, .csv for a table of blocks and transactions. For a save file,
-    use .json. Use --with-keys to move a class to another computer, and --with-notes for a copy of your own.
+    The suffix selects the format: .html for a handout with each caption over its screen, .gif for an animation,
+    .cast for an asciinema recording, .png or .svg for a picture of the end, .csv for a table of blocks and
+    transactions. For a save file, use .json. Use --with-keys to move a class to another computer, and --with-notes
+    for a copy of your own.
     """
+    from app.base.storage.file_names import names_folder
+
     if with_notes and without_notes:
         raise click.UsageError("Use either --with-notes or --without-notes")
-    if target.suffix.lower() in _OTHER_FORMATS and not target.is_dir():
-        raise click.ClickException(
-            f"A run can't be exported as {target.suffix}. Use .json for a save file, .png or .svg for a picture, "
-            ".html for a printable handout, .csv for a table, or .cast for a recording."
-        )
+    file = Path(target)
+    kind = SAVE
+    if names_folder(target):
+        _make_folder(name, file)
+    else:
+        kind = find_format(file.suffix) or SAVE
+    if with_keys and kind != SAVE:
+        raise click.UsageError(f"A {file.suffix} file can't hold keys. Use a name that ends in {SAVE.suffix}")
     wants_notes = with_notes if with_notes or without_notes else None  # without a choice, the user is told the default
     if with_keys:
-        target = _export_class(name, target, password, force, wants_notes)
-    elif target.suffix.lower() in FORMATS:
-        _convert_run(name, target, force, wants_notes)
+        file = _export_class(name, file, password, force, wants_notes)
+    elif kind == SAVE:
+        file = _export_run(name, file, force, wants_notes)
     else:
-        target = _export_run(name, target, force, wants_notes)
-    print_text(f"exported to {target}", target)
+        _convert_run(name, file, kind, force, wants_notes)
+    print_text(f"exported to {file}", file)
 
 
-def _convert_run(name: str, target: Path, force: bool, wants_notes: bool | None) -> None:
-    """Export a run in one of the ``FORMATS``. None holds a class's answers, and only a handout can hold notes."""
-    from pkgutil import resolve_name
+def _make_folder(name: str, folder: Path) -> None:
+    """Create the folder for an export if it is missing, and if there is such a save."""
+    from app.base.storage.atomic import make_directory
+    from app.cli.sources import open_saves_for
 
+    open_saves_for(name).get_entry(name)
+    make_directory(folder)
+
+
+def _convert_run(name: str, target: Path, kind: Format, force: bool, wants_notes: bool | None) -> None:
+    """Export a run as anything but a save. None holds a class's answers, and only a handout can hold notes."""
     from app.base.storage.save_names import LAST
     from app.cli.sources import is_path, link_source, read_save
-    from app.run.csv_export import write_csv
-    from app.run.destroying import Request, write_file
+    from app.run.destroying import Request, check_writable, write_file
     from app.run.saves.transfer import find_saved_class
     from app.run.sharing import is_line
-    from app.run.tag import is_lesson
-    from app.terminal.widgets.screenshot import build_png
+    from app.run.tag import NO_LINK
+    from app.terminal.exporting.files import Export, build_content, name_after_save
     from app.timeline.slides import name_notes
 
-    suffix = target.suffix.lower()
     document = read_save(name)
+    request = Request.FORCE if force else None
+    check_writable(target, request)
     is_in_class = not (is_line(name) or is_path(name)) and find_saved_class(open_saves(), name) is not None
-    origin = [link_source(open_saves(), name, document)] if suffix in _SCREENS else []
-    if not (name == LAST or is_line(name) or is_lesson(document)):
-        title = Path(name).stem.replace("-", " ")  # several recordings share a scenario
-        document["scenario"]["title"] = title[:1].upper() + title[1:]
-    build = resolve_name(FORMATS[suffix])
-    if suffix == _HANDOUT:
-        text, has_lesson_notes = build(document, with_notes=bool(wants_notes))
-    else:
-        text = build(document, *origin)
-    if suffix == ".csv":
-        write_csv(target, text, overwrite=force)
-    else:
-        data = build_png(text) if suffix == ".png" else text.encode()
-        write_file(target, data, Request.FORCE if force else None)
+    origin = link_source(open_saves(), name, document) if kind.shows_screens else NO_LINK
+    if not (name == LAST or is_line(name)):
+        document = name_after_save(document, Path(name).stem if is_path(name) else name.removesuffix(SAVE.suffix))
+    with show_progress("exporting", _STEPS) as advance:
+        export = Export(document, kind, origin, with_notes=bool(wants_notes))
+        content = build_content(export, lambda share: advance(int(share * _STEPS)))
+        advance(_STEPS)
+    write_file(target, content.data, request)
     if is_in_class:
         note(f"{_CLASS_LEFT_OUT} To move the class to another computer, export a .json file with --with-keys.")
     notes = name_notes(_list_bookmarks(document))
-    if suffix == _HANDOUT and wants_notes is None:
-        _note_left_out(notes, "the lesson's answers and notes for the teacher" if has_lesson_notes else "")
-    elif suffix != _HANDOUT and notes and wants_notes is not False:
-        note(f"Left out: {notes}. A {suffix} file can't hold notes, so export a {_HANDOUT} file with --with-notes.")
+    if kind.holds_notes and wants_notes is None:
+        _note_left_out(notes, LESSON_NOTES if content.has_lesson_notes else "")
+    elif not kind.holds_notes and notes and wants_notes is not False:
+        advice = f"export a {HANDOUT.suffix} file with --with-notes"
+        note(f"Left out: {notes}. A {kind.suffix} file can't hold notes, so {advice}.")
 
 
 def _export_run(name: str, target: Path, force: bool, wants_notes: bool | None) -> Path:
@@ -231,9 +225,9 @@ def _export_run(name: str, target: Path, force: bool, wants_notes: bool | None) 
     from app.base.storage.errors import StorageError
     from app.cli.sources import open_saves_for
     from app.run.saves import transfer
-    from app.run.saves.starting import disown
     from app.run.saves.states import read_run
-    from app.timeline.slides import drop_notes, name_notes
+    from app.terminal.exporting.files import prepare_for_others
+    from app.timeline.slides import name_notes
 
     found = open_saves_for(name)
     document = found.read(name)
@@ -246,7 +240,7 @@ def _export_run(name: str, target: Path, force: bool, wants_notes: bool | None) 
                 f"To export it with any that it has, use --with-notes. The cause: {error}"
             ) from None
     record = transfer.find_saved_class(found, name)
-    edit = None if wants_notes else lambda run: disown(drop_notes(run))
+    edit = None if wants_notes else prepare_for_others
     target = transfer.export_save(found, name, target, None, overwrite=force, edit=edit)
     if record is not None:
         note(f"{_CLASS_LEFT_OUT} To move the class to another computer, export again with --with-keys --force.")
@@ -280,8 +274,6 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     from app.server.classroom.keys import export_class, find_other_runs
     from app.timeline.slides import describe_notes, drop_notes
 
-    if target.suffix.lower() in FORMATS:
-        raise click.UsageError(f"A {target.suffix} file can't hold keys. Use a name that ends in .json")
     found = open_saves()
     save_killed(found)
     with suppress(MissingFile):

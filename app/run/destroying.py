@@ -30,7 +30,7 @@ from app.base.storage.database import (
     get_free_name,
     log_notice,
 )
-from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.errors import ExistingFile, MissingFile, StorageError
 from app.base.storage.save_names import LAST, SUFFIX
 from app.base.storage.saves import SaveDocument, SaveEntry, Saves
 from app.run.work import contains, holds_work
@@ -147,6 +147,12 @@ def write_file(path: Path, data: bytes, request: Request | None, mode: int = SHA
     """Write a file for the user: a new one, or on request any. Raises ExistingFile, StorageError."""
     is_replaced = request is not None and str(path) != STANDARD_STREAM
     (write_whole if is_replaced else write_new)(path, data, mode=mode)
+
+
+def check_writable(path: Path, request: Request | None) -> None:
+    """Raise ExistingFile before the work for a file that ``write_file`` would refuse to replace."""
+    if request is None and os.path.lexists(path):
+        raise ExistingFile("already exists", path)
 
 
 def renew_files(files: Mapping[Path, bytes | None], request: Request | None) -> dict[Path, Path]:

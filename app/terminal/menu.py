@@ -164,7 +164,8 @@ def _choose_first(entries: Entries, own_ids: list[str]) -> list[str]:
     """Return the ids of the commands that the menu begins with. All of them can be done now."""
     possible = [command_id for command_id in own_ids if not entries[command_id].obstacle]
     own = [command_id for command_id in possible if command_id not in MOVING_ON][:MAX_OWN]
-    return [*own, *(command_id for command_id in MENU_MAIN if command_id in entries)][:LENGTH]
+    main = [command_id for command_id in MENU_MAIN if command_id in entries and not entries[command_id].obstacle]
+    return [*own, *main][:LENGTH]
 
 
 def _build_page_entries(app: WalletProgram, entity: Entity, available: list[Available]) -> Entries:

@@ -12,6 +12,7 @@ from textual.screen import Screen
 from app.base.entities import Entity
 from app.terminal.shell.experiments import is_experimenting
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.watching import explain_authorship, explain_no_paying, explain_watching
 
 if TYPE_CHECKING:
     from app.run.payments.payment import Payment
@@ -37,7 +38,23 @@ def _get_payment(now: Situation) -> Payment | None:
 def _explain_replacing(now: Situation) -> str:
     from app.terminal.wallet_dialogs.pay import explain_no_replacement
 
-    return explain_no_replacement(_get_payment(now))
+    return explain_no_paying(now.app) or explain_no_replacement(_get_payment(now))
+
+
+def _explain_paying(now: Situation) -> str:
+    return explain_watching(now.app)
+
+
+def _explain_paying_several(now: Situation) -> str:
+    return explain_no_paying(now.app)
+
+
+def _explain_receiving(now: Situation) -> str:
+    return explain_authorship(now.app)
+
+
+def _explain_adding(now: Situation) -> str:
+    return explain_authorship(now.app) if now.app.account is None else ""
 
 
 def _explain_labelling(now: Situation) -> str:
@@ -98,6 +115,11 @@ def _explain_end_of_mining(now: Situation) -> str:
 
 
 OBSTACLES: Final[dict[str, Callable[[Situation], str]]] = {
+    "do.send": _explain_paying,
+    "wallet.faucet": _explain_paying,
+    "wallet.many": _explain_paying_several,
+    "wallet.qr": _explain_receiving,
+    "wallet.add": _explain_adding,
     "wallet.speed-up": _explain_replacing,
     "wallet.cancel": _explain_replacing,
     "wallet.label": _explain_labelling,

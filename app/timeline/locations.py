@@ -16,6 +16,7 @@ from app.base.entities import Entity, Kind
 from app.base.storage.accounts import LABEL_LIMIT, WalletAccount
 from app.base.text import clean
 from chain.replay import Bookmark
+from chain.units import TimeUs
 from chain.wallet.address import ADDRESS_BYTES
 
 LOCATION: Final = "location"
@@ -62,6 +63,13 @@ class Location(msgspec.Struct, frozen=True, omit_defaults=True):
     def selection(self) -> Location:
         """Only what the user has opened and selected."""
         return msgspec.structs.replace(self, analysed_us=None, account="", label="")
+
+
+class Scene(NamedTuple):
+    """What a caption shows."""
+
+    time_us: TimeUs
+    location: Location
 
 
 class Arrival(NamedTuple):
@@ -115,6 +123,11 @@ def read_location(bookmark: Bookmark) -> Location:
         return msgspec.convert(bookmark.values.get(LOCATION, {}), Location)
     except msgspec.ValidationError:  # a save may contain anything
         return Location()
+
+
+def read_scene(bookmark: Bookmark) -> Scene:
+    """Return what a bookmark shows."""
+    return Scene(bookmark.time_us, read_location(bookmark))
 
 
 def put_location(bookmark: Bookmark, location: Location) -> Bookmark:

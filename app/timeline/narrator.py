@@ -52,6 +52,8 @@ class Narrator:
         """The caption and the height of the newest block, a second ago."""
         self._summed_up_us = session.cursor_us
         self._said = RunCaption("")
+        self._heard: dict[tuple[object, str], str] = {}
+        """The latest news of each statement that has been made, by its subject and topic."""
         self._headline = ""
         self._story: object = None
         """The story that was last read. It is built anew only when something may have happened."""
@@ -108,9 +110,22 @@ class Narrator:
             if not before.is_routine or (self._height == 1 and not self._headline):
                 if is_halted(session.simulation.world, was_us):
                     yield from self._sum_up(was_us)
-                yield before.news if before.news and before.subject == self._said.subject else before.text
+                if news := " ".join(self._iter_unheard(before)):
+                    yield news
             self._said = before
         self._height = height
+
+    def _iter_unheard(self, caption: RunCaption) -> Iterator[str]:
+        """Yield the sentences of a caption that tell the listener something new."""
+        if not caption.statements:
+            yield caption.text
+        for statement in caption.statements:
+            key = (caption.subject, statement.topic)
+            if key not in self._heard:
+                yield statement.text
+            elif self._heard[key] != statement.news:
+                yield statement.news
+            self._heard[key] = statement.news
 
     def _iter_headline(self) -> Iterator[str]:
         """Yield the story's first headline and its caveat, and then each new milestone or headline."""

@@ -1,7 +1,7 @@
-"""A saved run as a page to print: its story in scenes, each with the newest blocks and the map."""
+"""A saved run as a page to print: its story in scenes, each with its own screen, or the newest blocks and the map."""
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from html import escape
 from typing import Any, Final, NamedTuple
 
@@ -18,6 +18,7 @@ from app.run.saves.last_run import continue_document
 from app.run.saves.starting import find_description
 from app.run.session import Session
 from app.timeline.captions import build_caption
+from app.timeline.locations import Scene, read_scene
 from app.timeline.overview import build_overview
 from app.timeline.slides import has_speaker_note, is_caption
 from app.web.blocks import HEIGHTS, get_leading_head, list_blocks
@@ -40,6 +41,7 @@ time, .key { color: #555 } time { margin-right: .2cm }
 .key { font-size: 8.5pt; align-self: start } .key span { display: inline-block; margin-right: .3cm }
 .key svg { width: .9em; margin-right: .3em; vertical-align: -.1em } svg { width: 100% }
 .land { stroke: #bbb; stroke-width: .6; stroke-linecap: round } .answers { list-style: "☐  "; margin: .1cm 0 }
+.screen { margin-top: .15cm; border: 1px solid #bbb } .screen svg { display: block }
 .teacher { break-before: page }
 @page { margin: 1.2cm } @media print { body { margin: 0 auto } h1 { margin-top: 0 } }
 """
@@ -54,6 +56,8 @@ class _Moment(NamedTuple):
     lead: str = ""
     """The idea and task of a lesson's step."""
     has_picture: bool = True
+    screen: str = ""
+    """The screen of its caption, as SVG."""
 
 
 class Handout(NamedTuple):
@@ -64,15 +68,18 @@ class Handout(NamedTuple):
     """Whether its lesson has answers or notes for the teacher, even if the page leaves them out."""
 
 
-def build_handout(document: SaveDocument, *, with_notes: bool = False) -> Handout:
+def build_handout(
+    document: SaveDocument, *, with_notes: bool = False, screens: Mapping[Scene, str] | None = None
+) -> Handout:
     """Return a page with a scene for each bookmark and, for a lesson, its questions. Raises ChainroomError.
 
     ``with_notes`` adds a page for the teacher: the lesson's answers and notes, and the speaker notes.
+    A caption that isn't among the ``screens`` gets a drawing of the newest blocks and the map.
     """
     session = continue_document(document, lambda _: None, sys.maxsize)
     scenario: Any = session.simulation.scenario
     progress = _find_progress(session)
-    moments = sorted(_iter_moments(session, progress), key=lambda moment: moment.at_us)
+    moments = sorted(_iter_moments(session, progress, screens or {}), key=lambda moment: moment.at_us)
     moments = moments or _list_command_moments(session)
     parts = [_draw_moment(session, moment) for moment in moments]
     lesson_notes = []
@@ -87,7 +94,7 @@ def build_handout(document: SaveDocument, *, with_notes: bool = False) -> Handou
     title = _to_html(scenario.title)
     head = f'<meta charset="utf-8"><title>{title}</title><style>{STYLE}{CHAIN_STYLE}{LANES_STYLE}</style>'
     body = f"<h1>{title}</h1><p>{_to_html(find_description(scenario))}</p>{''.join(parts)}"
-    html = f'<!doctype html><html lang="en"><head>{head}</head><body class="chainroom">{body}</body></html>\n'
+    html = f'<!doctype html><html lang="en"><head>{head}</head><body>{body}</body></html>\n'
     return Handout(html, has_lesson_notes=bool(lesson_notes))
 
 
@@ -110,7 +117,7 @@ def _find_progress(session: Session) -> Progress | None:
     return progress
 
 
-def _iter_moments(session: Session, progress: Progress | None) -> Iterator[_Moment]:
+def _iter_moments(session: Session, progress: Progress | None, screens: Mapping[Scene, str]) -> Iterator[_Moment]:
     """Yield the completed steps of a lesson, and the bookmarks that are not its records."""
     if progress is not None:
         for index, record in enumerate(progress.reached):
@@ -120,7 +127,8 @@ def _iter_moments(session: Session, progress: Progress | None) -> Iterator[_Mome
             yield _Moment(record.time_us, record.text, lead=lead, has_picture=not step.goal.get("page"))
     for bookmark in session.bookmarks:
         if read_record(bookmark) is None:
-            yield _Moment(bookmark.time_us, bookmark.name if is_caption(bookmark) else "")
+            story = bookmark.name if is_caption(bookmark) else ""
+            yield _Moment(bookmark.time_us, story, screen=screens.get(read_scene(bookmark), ""))
         elif progress is None and is_caption(bookmark):
             yield _Moment(bookmark.time_us, bookmark.name)
 
@@ -140,7 +148,8 @@ def _draw_moment(session: Session, moment: _Moment) -> str:
     pictures = ""
     if moment.has_picture:
         time = f"<time>{format_clock_seconds(moment.at_us)}</time>"
-        pictures = _draw_pictures(session.simulation.world, moment.at_us)
+        screen = moment.screen and f'<div class="screen">{moment.screen}</div>'
+        pictures = screen or _draw_pictures(session.simulation.world, moment.at_us)
     return f"<figure><figcaption>{lead}<p>{time}<b>{_to_html(story)}</b></p></figcaption>{pictures}</figure>"
 
 
@@ -178,7 +187,7 @@ def _draw_pictures(world: World, at_us: TimeUs) -> str:
         for letter, text in legend.items()
     )
     keys = f'<div class="key">{chain_key}</div><div class="key">{map_key}</div>'
-    return f'<div class="pictures">{chain}{_draw_map(world, groups)}{keys}</div>'
+    return f'<div class="pictures chainroom">{chain}{_draw_map(world, groups)}{keys}</div>'
 
 
 def _draw_chains(world: World, at_us: TimeUs) -> tuple[str, str]:

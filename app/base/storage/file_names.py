@@ -73,3 +73,8 @@ def find_name(files: Mapping[str, Path], typed: str, suffix: str) -> str | None:
     spellings += [(path.name, name) for name, path in files.items()]
     spellings += [(remove_suffix(path.name, suffix), name) for name, path in files.items()]
     return next((name for spelling, name in spellings if normalize("NFC", spelling) == normalize("NFC", typed)), None)
+
+
+def names_folder(typed: str) -> bool:
+    """Return whether a typed path means a folder: one that exists, or any that ends in a slash, which Path drops."""
+    return typed.endswith(("/", os.sep)) or os.path.isdir(typed)

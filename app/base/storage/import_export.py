@@ -8,6 +8,7 @@ from typing import Final
 
 from app.base.storage import texts
 from app.base.storage.atomic import make_directory, write_new
+from app.base.storage.file_names import names_folder
 from app.base.storage.paths import get_home, make_absolute
 from chain.errors import InvalidInput
 
@@ -42,6 +43,13 @@ def write_text(path: str, text: str) -> Path:
 def read_text(path: str) -> str:
     """Return the text of a file. Raises InvalidInput, MissingFile, StorageError."""
     return texts.read_text(read_path(path), READ_LIMIT_BYTES)
+
+
+def read_target(text: str, file_name: str) -> Path:
+    """Parse the typed path of a file to write. A folder gets this file. Raises InvalidInput, StorageError."""
+    path = read_path(text)
+    is_folder = names_folder(text.strip().rstrip("'\"")) or path.is_dir()
+    return path / file_name if is_folder else path
 
 
 def read_path(text: str) -> Path:

@@ -12,7 +12,7 @@ import click
 from app.base.chart_export import DataPoint, DataSeries, build_csv, build_svg
 from app.base.formatting import format_clock, format_count
 from app.base.storage.atomic import write_new
-from app.cli.base import json_option, print_result, print_text, seed_option, show_progress
+from app.cli.base import TargetFile, json_option, print_result, print_text, seed_option, show_progress
 from app.cli.lab import lab
 from app.cli.lab.selfish_mining import BuildStrategy, SelfishMiningResult, SelfishMiningSetup, compute_selfish_mining
 from app.cli.scenario_options import scenario_options
@@ -44,7 +44,7 @@ def attack_options(function: Callable[..., None]) -> Callable[..., None]:
     """Add ``--full``, ``--seed``, ``--svg``, ``--csv`` and ``--json`` to a command."""
     function = json_option(function)
     for name, words in (("csv", "table"), ("svg", "picture")):
-        kind = click.Path(path_type=Path)
+        kind = TargetFile()
         text = f"New file for a {words} of theory and measurements."
         function = click.option(f"--{name}", name, type=kind, metavar="FILE", help=text)(function)
     help_text = "Simulate the full network with blocks and payments (slower)."

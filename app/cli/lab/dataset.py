@@ -9,7 +9,7 @@ import click
 from app.base.formatting import plural
 from app.base.storage.atomic import STANDARD_STREAM, write_new
 from app.base.storage.errors import ExistingFile
-from app.cli.base import print_text, work_through
+from app.cli.base import TargetFile, print_text, work_through
 from app.cli.lab import lab
 from chain.analytics.diagnosis.cases import MAX_NODES, list_balanced_seeds
 from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
@@ -34,7 +34,7 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
 @click.option(
     "--csv",
     "table",
-    type=click.Path(path_type=Path),
+    type=TargetFile(),
     default="dataset.csv",
     show_default=True,
     metavar="FILE",

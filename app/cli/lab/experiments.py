@@ -16,6 +16,7 @@ from app.base.storage.atomic import write_new
 from app.base.storage.database import get_free_name, lock_file
 from app.base.storage.saves import SaveDocument
 from app.cli.base import (
+    TargetFile,
     encoding_option,
     json_option,
     note,
@@ -193,11 +194,9 @@ def _read_run(run: str, settings: Sequence[str]) -> SaveDocument:
 @click.option("--vary", multiple=True, metavar="A.B=1,2,4", help="Try these values of a key. May be repeated.")
 @click.option("--seeds", type=click.IntRange(min=1), default=20, show_default=True, help="Runs of each combination.")
 @click.option("--until", metavar="SPAN", help="Virtual duration of each run [default: set by the scenario]")
-@click.option(
-    "--csv", "table", type=click.Path(path_type=Path), metavar="FILE", help="File for the table [default: SCENARIO.csv]"
-)
+@click.option("--csv", "table", type=TargetFile(), metavar="FILE", help="File for the table [default: SCENARIO.csv]")
 @encoding_option
-@click.option("--svg", type=click.Path(path_type=Path), metavar="FILE", help="New file for a plot of the means.")
+@click.option("--svg", type=TargetFile(), metavar="FILE", help="New file for a plot of the means.")
 @click.option(
     "--plot",
     metavar="X,Y",

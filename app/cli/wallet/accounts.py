@@ -18,7 +18,7 @@ from app.base.storage.wallet_files import (
     name_for_command,
     name_wallet,
 )
-from app.cli.base import json_option, note, print_result, print_text
+from app.cli.base import TargetFile, json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.wallet import (
     LIMIT_BYTES,
@@ -248,7 +248,7 @@ def labels() -> None:
 
 
 @labels.command("export", short_help="Write all labels to a file.")
-@click.argument("target", required=False, type=click.Path(path_type=Path))
+@click.argument("target", required=False, type=TargetFile())
 def _export(target: Path | None) -> None:
     """Write all labels to the new file TARGET, or to standard output."""
     text = export_labels(wallets := open_wallets())

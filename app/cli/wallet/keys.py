@@ -20,7 +20,7 @@ from app.base.storage.errors import ExistingFile
 from app.base.storage.keystore import Keystore
 from app.base.storage.passwords import check_password
 from app.base.storage.wallet_files import check_name_is_free, choose_path, get_free_path, list_quietly, name_twins
-from app.cli.base import json_option, note, print_result, print_text, saves_option
+from app.cli.base import TargetFile, json_option, note, print_result, print_text, saves_option
 from app.cli.scenario_options import protocol_file_option
 from app.cli.secrets import (
     PasswordSource,
@@ -297,7 +297,7 @@ def print_addresses(password: PasswordSource, as_json: bool) -> None:
 
 
 @wallet.command("export")
-@click.argument("target", required=False, type=click.Path(path_type=Path))
+@click.argument("target", required=False, type=TargetFile())
 @click.option("--show-words", is_flag=True, help="Print the recovery phrase instead. Needs the password.")
 @password_options
 def export_wallet(target: Path | None, show_words: bool, password: PasswordSource) -> None:

@@ -9,7 +9,7 @@ from app.base.formatting import format_coins, parse_time, read_amount
 from app.base.storage.atomic import write_new
 from app.base.storage.save_names import LAST
 from app.base.storage.texts import read_text
-from app.cli.base import json_option, note, print_result, print_text
+from app.cli.base import TargetFile, json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.wallet import LIMIT_BYTES, find_account, get_fields, name_account, open_wallets, suggest_command, wallet
 from app.cli.wallet.preview import print_preview
@@ -108,7 +108,7 @@ def _create(label: str, keys: tuple[str, ...], threshold: int, not_before: str, 
 @click.argument("account")
 @click.argument("to")
 @click.argument("amount")
-@click.argument("target", type=click.Path(path_type=Path))
+@click.argument("target", type=TargetFile())
 @run_options
 @click.option("--memo", default="", help="Public note.")
 @click.option("--tip", type=click.IntRange(0, 10**9), default=NORMAL_TIP, help="Tip in units per gas.")
@@ -157,7 +157,7 @@ def _show(file: Path, save: str | None, as_json: bool) -> None:
 
 @multisig.command("sign", short_help="Sign a payment with your keys.")
 @click.argument("file", type=click.Path(path_type=Path))
-@click.argument("target", type=click.Path(path_type=Path))
+@click.argument("target", type=TargetFile())
 @_run_option
 @password_options
 def _sign(file: Path, target: Path, save: str | None, password: PasswordSource) -> None:
@@ -175,9 +175,7 @@ def _sign(file: Path, target: Path, save: str | None, password: PasswordSource) 
 
 @multisig.command("combine", short_help="Merge the signatures from several files.")
 @click.argument("files", nargs=-1, required=True, type=click.Path(path_type=Path))
-@click.option(
-    "--to", "target", required=True, type=click.Path(path_type=Path), help="New file to write the payment to."
-)
+@click.option("--to", "target", required=True, type=TargetFile(), help="New file to write the payment to.")
 @_run_option
 def _combine(files: tuple[Path, ...], target: Path, save: str | None) -> None:
     """Merge the signatures in FILES, which must contain the same payment."""

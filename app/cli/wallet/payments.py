@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from app.base.formatting import MOMENTS, format_clock, format_coins, name_simulated, parse_moment, plural, read_amount
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import FILE_MODE
-from app.cli.base import encoding_option, json_option, print_result, print_text
+from app.cli.base import TargetFile, encoding_option, json_option, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
 from app.cli.wallet import account_option, find_account, get_fields, open_wallets, suggest_command, wallet
@@ -55,7 +55,7 @@ MAX_WAIT_US = DAY
 @click.argument("account", required=False)
 @run_options
 @click.option("--search", default="", help="Show only payments that contain all these words.")
-@click.option("--csv", "target", type=click.Path(path_type=Path), help="New CSV file for the payments.")
+@click.option("--csv", "target", type=TargetFile(), help="New CSV file for the payments.")
 @json_option
 def show_history(account: str | None, search: str, target: Path | None, as_json: bool, run: SavedRun) -> None:
     """Show the payments of ACCOUNT [default: the first one] at the end of a saved run. Needs no password."""

@@ -5,6 +5,7 @@ from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
 
+from app.base.models import Statement
 from app.run.faults.syntax import list_endings
 from app.run.protocols.mining import compute_network_hash_rate
 from app.run.protocols.presentation import get_hash_rate
@@ -39,8 +40,8 @@ class AttackStatus(NamedTuple):
     """When it began."""
     is_hopeless: bool = False
     """Whether the attacker is too far behind to win."""
-    news: str = ""
-    """What is enough for someone who has heard an earlier status, if that is less than ``text``."""
+    statements: tuple[Statement, ...] = ()
+    """The parts of ``text``, if a listener shouldn't hear all of it at each change."""
     censors: tuple[int, ...] = ()
     """The nodes that leave payments out, if that is the attack."""
 

@@ -7,6 +7,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from app.base.formatting import format_amount, plural
+from app.base.models import Statement
 from app.run.attacks.base import Attack, AttackStatus, choose_strongest, give_share, list_able
 from app.run.attacks.casting import AMOUNT, cast_theft
 from app.run.attacks.purchase import OPEN, ROBBED, Purchase, PurchasePhase, find_purchase
@@ -28,10 +29,12 @@ HOPELESS: Final = 0.001
 """Chance to catch up below which an attacker is too far behind."""
 
 _PAYMENT: Final = "{Thief} pays {victim} {coins} coins."
+_HANDING_OVER: Final = "{Victim} sees {confirmations} and hands over the goods."
+_COUNT: Final = "{Victim} now sees {confirmations}."
 _LOSS: Final = "that leaves out this payment. {Victim} has handed over the goods, but the {coins} coins are gone."
 _SENTENCES: Final = {
-    PurchasePhase.WAITING: ("{Victim} is waiting for {needed} and has seen {seen}."),
-    PurchasePhase.DELIVERED: "{Victim} sees {needed} and hands over the goods.",
+    PurchasePhase.WAITING: "{Victim} is waiting for {needed} and has seen {seen}.",
+    PurchasePhase.DELIVERED: "{Victim} has handed over the goods, and sees {confirmations}.",
     PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, so no goods were lost.",
     PurchasePhase.REVERSED_BY_THIEF: "{Thief}, who has {share} % of the computing power, reveals a longer chain "
     + _LOSS,
@@ -98,18 +101,29 @@ def describe_payment(world: World, command: c.DoubleSpend, since_us: TimeUs, at_
         "coins": format_amount(command.amount, world.setup.ledger),
         "needed": plural(command.confirmations, "confirmation"),
         "seen": purchase.confirmations,
+        "confirmations": plural(purchase.confirmations, "confirmation"),
         "share": round(100 * purchase.share),
     }
     if phase is PurchasePhase.GIVEN_UP:
         numbers["chance"] = 100 * compute_double_spend(purchase.share, command.confirmations, 1)
-    text = _SENTENCES[phase].format(**names, **numbers)
+    words = names | numbers
+    is_handing_over = phase is PurchasePhase.DELIVERED and purchase.confirmations == command.confirmations
+    text = (_HANDING_OVER if is_handing_over else _SENTENCES[phase]).format(**words)
     if phase in OPEN:
-        news = f"{text} {_describe_plan(purchase, names)}"
-        text = f"{_PAYMENT.format(**names, **numbers)} {news}" if phase is PurchasePhase.WAITING else news
-        return AttackStatus(text, is_hopeless=_is_hopeless(purchase), news=news)
+        statements = [Statement(phase.name, text, _COUNT.format(**words)), _describe_plan(purchase, names)]
+        if phase is PurchasePhase.WAITING:
+            statements.insert(0, Statement("payment", _PAYMENT.format(**words)))
+        text = " ".join(statement.text for statement in statements)
+        return AttackStatus(text, is_hopeless=_is_hopeless(purchase), statements=tuple(statements))
     if command.honest_peers and phase is PurchasePhase.REVERSED_TOO_EARLY:
         text = f"An honest peer has relayed the real chain. {text}"
-    return AttackStatus(text, has_succeeded=phase in ROBBED, is_over=True, is_hopeless=phase is PurchasePhase.GIVEN_UP)
+    return AttackStatus(
+        text,
+        has_succeeded=phase in ROBBED,
+        is_over=True,
+        is_hopeless=phase is PurchasePhase.GIVEN_UP,
+        statements=(Statement(phase.name, text),),
+    )
 
 
 def name_parties(world: World, command: c.DoubleSpend) -> dict[str, str]:
@@ -146,17 +160,20 @@ def _is_hopeless(purchase: Purchase) -> bool:
     return (share / (1 - share)) ** deficit < HOPELESS
 
 
-def _describe_plan(purchase: Purchase, names: dict[str, str]) -> str:
+def _describe_plan(purchase: Purchase, names: dict[str, str]) -> Statement:
     """Return what the thief is doing while the outcome is open."""
     command = purchase.command
     if command.eclipse_us and command.honest_peers:
-        return f"{names['Thief']} also spends the coins elsewhere, but the node still has an honest peer."
+        text = f"{names['Thief']} also spends the coins elsewhere, but the node still has an honest peer."
+        return Statement("plan", text)
     if command.eclipse_us:
-        return f"{names['Victim']}'s node hears only from {names['the_thief']}, who spends the coins elsewhere."
+        text = f"{names['Victim']}'s node hears only from {names['the_thief']}, who spends the coins elsewhere."
+        return Statement("plan", text)
     score = f"{plural(purchase.count_secret_blocks(), 'block')} to {_count_public_blocks(purchase)}"
+    news = f"{names['Thief']}'s secret chain stands at {score}."
     if _is_hopeless(purchase):
-        return f"{names['Thief']}'s secret chain is too far behind to win: {score}."
-    return f"In secret, {names['thief']} mines a chain without this payment: {score}."
+        return Statement("hopeless", f"{names['Thief']}'s secret chain is too far behind to win: {score}.", news)
+    return Statement("plan", f"In secret, {names['thief']} mines a chain without this payment: {score}.", news)
 
 
 ATTACK: Final = Attack(

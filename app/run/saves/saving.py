@@ -95,8 +95,7 @@ def save_session(saves: Saves, session: Session, name: str) -> None:
     """Save a run under a new name, or that of its own save. Raises ExistingFile, StorageError, InvalidInput."""
     has_stored_letters = all(letter in session.tag.save.name for letter in name if is_unassigned(letter))
     name = saves.find_spelling(check_lasting_name(name.strip(), is_stored=has_stored_letters))
-    document = _record(session)
-    document["highlights"] += list_pauses(session)
+    document = record_as_save(session)
     with saves.lock(name):
         try:
             if saves.is_own(name):
@@ -109,6 +108,13 @@ def save_session(saves: Saves, session: Session, name: str) -> None:
         session.tag.save = link_save(saves, name, document)
         session.tag.number = 0
         session.has_unsaved_captions = False
+
+
+def record_as_save(session: Session) -> SaveDocument:
+    """Return what a save of the run would hold."""
+    document = _record(session)
+    document["highlights"] += list_pauses(session)
+    return document
 
 
 def _replace_own(saves: Saves, session: Session, name: str, document: SaveDocument) -> None:

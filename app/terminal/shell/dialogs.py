@@ -13,7 +13,7 @@ from textual.widgets.option_list import Option
 
 from app.base.models import Choice
 from app.base.search import Terms, search
-from app.base.storage.import_export import propose_path, write_text
+from app.base.storage.import_export import propose_path, read_target, write_text
 from app.base.text import clean, fit
 from app.terminal.shell.clipboard_access import Copy
 from app.terminal.shell.copy_notices import PROBABLY_COPIED
@@ -307,7 +307,7 @@ def build_path_dialog(file_name: str, write: Callable[[str], None], lead: str = 
     """Return a dialog that asks for the path of a new file, and passes it to ``write``."""
 
     def act(values: Values) -> None:
-        write(values["path"])
+        write(str(read_target(values["path"], file_name)))
 
     lead = f"{lead} Existing files are never overwritten. On this computer, only you can read the new file."
     field = Field("path", "file", str(propose_path(file_name)))

@@ -61,6 +61,8 @@ def build_hints(screen: Screen[Any], width: int, *, is_in_tour: bool) -> list[Hi
     keyed = {command.id: command for command in commands if command.key and app.suggests(command.id)}
     if work is not None:
         keyed = {key: command for key, command in keyed.items() if key not in (PAUSE, WHY, SEND, HELP)}
+    if SEND in keyed and keyed[SEND].obstacle:
+        del keyed[SEND]
     left = _list_panel_hints(screen, bindings, keyed, panel)
     right = _list_run_hints(screen, keyed, width)
     is_invited = is_in_tour and work is None

@@ -21,6 +21,7 @@ SYNONYMS: Final = {
     "Go to a moment": "go back, go back in time, timeline, time travel, seek, jump to time, forks, reorgs",
     "Next caption": "slide, slide show, clicker, page down",
     "Bookmark": "mark, favourite, favorite, pin, caption, write a caption, annotate, note, new slide",
+    "Captions": "slides, list of slides, outline, edit a caption, delete a caption, present from, talk, lecture",
     "Copy this moment": "share, link, url, permalink, share the run, send to a friend",
     "Branch here": "what if, alternative, clone, duplicate, undo, fork the run",
     "Undo this payment": "undo, reverse, refund, mistake, wrong recipient, unsend",
@@ -29,7 +30,8 @@ SYNONYMS: Final = {
     "What if…": "change settings, parameters, interval, block time, block size, change the latency, number of nodes",
     "Try another consensus": "protocol, algorithm, switch consensus, change consensus, switch protocol, "
     "change protocol, race, pow, pos",
-    "Save the run": "save, export, keep, store, download, snapshot, save file, checkpoint",
+    "Save the run": "save, keep, store, snapshot, save file, checkpoint",
+    "Export the run": "export, download, handout, gif, animation, video, film, print, pdf, powerpoint, asciinema",
     "Replay or open a run": "open, load, replay, scenario, saves, saved runs, open file, recording, watch again, "
     "examples, demo, recent, import run, restore run, rename run, delete run",
     "Make this my network": "adopt, take over, continue this save, go on from here",

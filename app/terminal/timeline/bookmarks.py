@@ -47,9 +47,7 @@ LONGEST_CODE = 800
 """Maximum length that cameras can still read as a QR code on a screen."""
 DIALOG_ROWS = 8
 CAPTION_NOTE_ROWS = 2
-WITHOUT_CAPTIONS = "It doesn't contain the captions."
-if IS_POSSIBLE:  # a browser tab has no command line
-    WITHOUT_CAPTIONS += " To share them, save the run and use the command “chainroom saves export”."
+WITHOUT_CAPTIONS = "It doesn't contain the captions. To share them, choose “Export the run” in the menu."
 
 
 def ask_moment(app: WalletProgram) -> None:

@@ -1,5 +1,7 @@
 """The command “Bookmark”: it marks the moment on screen, and asks for its caption and the presenter's note."""
 
+from collections.abc import Sequence
+from functools import partial
 from typing import Final
 
 from msgspec.structs import replace
@@ -54,20 +56,23 @@ def _edit(
     session = app.run_shown
     before = tuple(session.bookmarks)
 
-    def keep() -> None:
-        original = session.tag.save.identity
-        if session.bookmarks != before and not app.is_following and (name := keep_captions(app.saves, session)):
-            notice = f"Your change was saved in {name}."
-            if session.tag.save.identity != original:
-                notice += " This is a new copy in your saves; the original is unchanged."
-            app.show_notice(notice, is_answer=True)
-            start_worker(app, app.write_journal)  # at once, or after a crash the run would not know its save
-
     def close(_: object) -> None:
-        app.attempt(keep)
+        app.attempt(partial(keep_changes, app, before))
 
     form = _build_form(app, bookmark or _set_bookmark(session, after, at_us), location)
     app.push_screen(Dialog(form), close)
+
+
+def keep_changes(app: WalletProgram, before: Sequence[Bookmark]) -> None:
+    """Write the bookmarks into the run's save if they have changed, and say so. Raises StorageError."""
+    session = app.run_shown
+    original = session.tag.save.identity
+    if session.bookmarks != before and not app.is_following and (name := keep_captions(app.saves, session)):
+        notice = f"Your change was saved in {name}."
+        if session.tag.save.identity != original:
+            notice += " This is a new copy in your saves; the original is unchanged."
+        app.show_notice(notice, is_answer=True)
+        start_worker(app, app.write_journal)  # at once, or after a crash the run would not know its save
 
 
 def _set_bookmark(session: Session, after: Bookmark | None, at_us: TimeUs | None) -> Bookmark:
@@ -124,20 +129,25 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
         app.call_later(_edit, app, None, location, write(values))
         return True
 
-    name = bookmark.name if is_caption(bookmark) else ""
-    fields = [Field("name", "caption", name, "what the audience reads", max_length=CAPTION_LETTERS)]
-    if not app.is_presenting:
-        hint = "presenter mode hides it; your save keeps it"
-        fields.append(Field("note", "note", bookmark.note, hint, is_optional=True, max_length=NOTE_LETTERS))
     others = [
         FormButton("Remove", remove, tooltip="Delete this mark and its caption."),
         FormButton("Add another", add_another, tooltip="Save this caption and write the next for the same moment."),
     ]
     title = f"Bookmark at {format_clock(bookmark.time_us)}"
     lead = _describe(session, bookmark, location) + (f"\n\n{CONTACTS}" if app.wallets.contacts else "")
-    form = Form(title, lead, fields, "Save", act=save, others=others)
+    form = Form(title, lead, build_fields(app, bookmark), "Save", act=save, others=others)
     form.main.tooltip = "Save the caption with this bookmark."
     return form
+
+
+def build_fields(app: WalletProgram, bookmark: Bookmark) -> list[Field]:
+    """Return the fields ``name`` and, unless an audience would see it, ``note``."""
+    name = bookmark.name if is_caption(bookmark) else ""
+    fields = [Field("name", "caption", name, "what the audience reads", max_length=CAPTION_LETTERS)]
+    if not app.is_presenting:
+        hint = "presenter mode hides it; your save keeps it"
+        fields.append(Field("note", "note", bookmark.note, hint, is_optional=True, max_length=NOTE_LETTERS))
+    return fields
 
 
 def _describe(session: Session, bookmark: Bookmark, location: Location) -> str:

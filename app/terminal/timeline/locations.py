@@ -32,6 +32,7 @@ OF_ACCOUNT: Final = ("wallet", "portfolio")
 class Page(NamedTuple):
     """A page on which a caption can be shown."""
 
+    title: str
     where: str
     """Its class, as ``find_page`` takes it."""
     kinds: tuple[Kind, ...] = ()
@@ -68,19 +69,29 @@ def _open_debugger(app: WalletProgram, subject: Entity) -> None:
 
 
 PAGES: Final[dict[str, Page]] = {
-    "page": Page("views.explorer.entity:EntityPage", EXPLORED, _open_entity),
-    "node": Page("views.network.node:NodePage", ("node",), _open_entity),
-    "proof": Page("views.explorer.proof:ProofPage", ("transaction", "address"), _open_proof, is_still=True),
-    "tamper": Page("views.explorer.tampering:TamperPage", ("block",), _open_tampering, is_still=True),
-    "follow": Page("timeline.follow:FollowPage", ("transaction",), _open_journey),
-    "debugger": Page("views.contracts.debugger:DebuggerScreen", ("transaction",), _open_debugger, is_still=True),
-    "consensus": Page("views.network.consensus:ConsensusPage"),
-    "diagram": Page("views.network.diagram:DiagramPage"),
-    "mining": Page("views.explorer.mining:MiningPage"),
-    "access": Page("views.network.permissions:AccessPage"),
-    "portfolio": Page("views.analytics.portfolio:PortfolioPage"),
+    "page": Page("Page", "views.explorer.entity:EntityPage", EXPLORED, _open_entity),
+    "node": Page("Node", "views.network.node:NodePage", ("node",), _open_entity),
+    "proof": Page("Proof", "views.explorer.proof:ProofPage", ("transaction", "address"), _open_proof, is_still=True),
+    "tamper": Page("Tamper", "views.explorer.tampering:TamperPage", ("block",), _open_tampering, is_still=True),
+    "follow": Page("Journey", "timeline.follow:FollowPage", ("transaction",), _open_journey),
+    "debugger": Page(
+        "Debugger", "views.contracts.debugger:DebuggerScreen", ("transaction",), _open_debugger, is_still=True
+    ),
+    "consensus": Page("Consensus", "views.network.consensus:ConsensusPage"),
+    "diagram": Page("Messages", "views.network.diagram:DiagramPage"),
+    "mining": Page("Mining", "views.explorer.mining:MiningPage"),
+    "access": Page("Permissions", "views.network.permissions:AccessPage"),
+    "portfolio": Page("Portfolio", "views.analytics.portfolio:PortfolioPage"),
 }
 """By the names that saves have for them."""
+
+
+def get_screen_title(app: WalletProgram, location: Location) -> str:
+    """Return what a list calls a location's screen; empty if this program has no such screen."""
+    if (page := PAGES.get(location.screen)) is None:
+        return location.screen.capitalize() if can_show(app, location) else ""
+    subject = read_subject(location)
+    return subject.kind.capitalize() if location.screen == "page" and subject is not None else page.title
 
 
 def _get_top(app: WalletProgram) -> Screen[Any]:

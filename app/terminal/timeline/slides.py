@@ -26,6 +26,18 @@ def _is_computed(session: Session) -> bool:
     return is_ahead and session.awaited_us is None
 
 
+def explain_no_steps(app: WalletProgram) -> str:
+    """Return why there are no captions to step through; empty if there are."""
+    session = app.run_shown
+    if app.is_following:
+        return "This terminal is following another program. Step through the captions in that program."
+    if has_slides(session):
+        return ""
+    if session.is_lesson and session.replay is None:
+        return f"This is a lesson. Press {describe_way(app, 'go.answer')} to carry out the current step."
+    return f"This run has no captions. Press {describe_way(app, 'run.bookmark')} to write one."
+
+
 class SlideShow:
     """Steps through the captions of an application's run, and keeps the screen where they are."""
 
@@ -55,8 +67,8 @@ class SlideShow:
         """Play to the next caption, or with -1 go to the previous one."""
         app = self._app
         session = app.run_shown
-        if app.is_following or not has_slides(session):
-            self._explain_refusal()
+        if reason := explain_no_steps(app):
+            app.show_notice(reason, lasts_s=HINT_S)
             return
         if direction < 0:
             step_back(session)
@@ -65,18 +77,6 @@ class SlideShow:
             app.show_notice(f"There are no more captions. Press {way} to start again.", lasts_s=HINT_S)
         app.follow_captions(is_asked=True)
         app.show()
-
-    def _explain_refusal(self) -> None:
-        """Say why there is nothing to step through."""
-        app = self._app
-        session = app.run_shown
-        if app.is_following:
-            text = "This terminal is following another program. Step through the captions in that program."
-        elif session.is_lesson and session.replay is None:
-            text = f"This is a lesson. Press {describe_way(app, 'go.answer')} to carry out the current step."
-        else:
-            text = f"This run has no captions. Press {describe_way(app, 'run.bookmark')} to write one."
-        app.show_notice(text, lasts_s=HINT_S)
 
     def follow_run(self, *, is_asked: bool = False) -> None:
         """Start going to the caption's screen, if that has changed or the user has asked for it."""

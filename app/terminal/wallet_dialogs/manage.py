@@ -13,7 +13,7 @@ from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.atomic import make_directory
 from app.base.storage.errors import MissingFile, WeakPassword
-from app.base.storage.import_export import propose_path, read_path, read_text
+from app.base.storage.import_export import propose_path, read_path, read_target, read_text
 from app.base.storage.passwords import is_same_secret
 from app.base.storage.wallet_files import WalletSummary, name_twins, name_wallet
 from app.base.text import clean
@@ -316,15 +316,16 @@ async def show_addresses(app: WalletProgram) -> None:
 def export_key_file(app: WalletProgram) -> None:
     need_wallet(app)
     keystore = app.wallets.keystore
+    file_name = f"{keystore.path.stem}-copy.json"
 
     @app.wallets.guard
     def export(values: Values) -> None:
-        target = read_path(values["path"])
+        target = read_target(values["path"], file_name)
         make_directory(target.parent)
         keystore.export(target)
         app.show_notice("The key file has been copied.")
 
-    field = Field("path", "file", str(propose_path(f"{keystore.path.stem}-copy.json")))
+    field = Field("path", "file", str(propose_path(file_name)))
     lead = "The copy has the same password. It restores all accounts and their names on any computer."
     title = _add_name("Copy the key file", app.wallets)
     app.push_screen(Dialog(Form(title=title, lead=lead, fields=[field], button="Copy", act=export)))

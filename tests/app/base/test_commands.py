@@ -80,7 +80,7 @@ def test_a_page_takes_a_global_key_only_for_a_listed_reason() -> None:
 
 
 def test_commands_and_global_keys_are_few() -> None:
-    assert len(COMMANDS) <= 129
+    assert len(COMMANDS) <= 131
     assert len([spec for spec in COMMANDS if spec.scope in GLOBAL and spec.key]) <= 40
 
 

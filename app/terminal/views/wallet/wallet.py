@@ -54,6 +54,7 @@ from app.terminal.wallet_dialogs.pay import (
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.recipients import list_recipients
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
+from app.terminal.wallet_dialogs.watching import explain_authorship, explain_no_paying, explain_watching
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
 from app.terminal.widgets.buttons import KeyButton, fit_row
 from app.terminal.widgets.field_list import FieldList
@@ -73,10 +74,6 @@ from app.views.wallet.payment_history import (
 )
 from chain.ledger.actions import Transfer
 
-OF_AUTHOR: Final = "This account belongs to the caption's author. You can only view it."
-OF_STORY: Final = (
-    f"You can only view the story's account. Press {name_key('wallet.faucet')} to get coins in an account of your own."
-)
 FORM_ROWS: Final = 7
 """With its heading."""
 SIDE_CELLS: Final = 42
@@ -120,6 +117,7 @@ class WalletView(Panels, View):
     WalletView #wallet-none Lines { width: 68; max-width: 100%; height: 6; }
     WalletView #wallet-none Horizontal { width: auto; height: auto; }
     WalletView.-formless #wallet-divider, WalletView.-formless #wallet-send { display: none; }
+    WalletView.-watched #wallet-faucet { display: none; }
     WalletView.-none > #wallet-grid { display: none; }
     WalletView.-none > #wallet-none { display: block; }
     WalletView.-folded > #wallet-grid { grid-size: 1; grid-columns: 1fr; }
@@ -162,7 +160,7 @@ class WalletView(Panels, View):
         with Vertical(id="wallet-none"):
             yield Lines(id="wallet-invitation")
             with Horizontal(classes="buttons"):
-                yield _build_button("Get coins", "f", variant="primary")
+                yield _build_button("Get coins", "f", variant="primary", id="wallet-faucet")
                 yield _build_button("Make a wallet", "w")
                 yield _build_button("Restore", "r")
                 yield _build_button("More", "e")
@@ -211,9 +209,12 @@ class WalletView(Panels, View):
 
     def _describe_lending(self) -> str:
         """Return whose account is shown if it isn't the wallet's; empty otherwise."""
-        if self.app.authors_account is not None:
-            return OF_AUTHOR if self.app.is_in_story else OF_STORY
-        return "" if self.app.lesson_account is None else OF_LESSON
+        return explain_authorship(self.app) or ("" if self.app.lesson_account is None else OF_LESSON)
+
+    @property
+    def _is_watched(self) -> bool:
+        """Whether nobody can pay here. The view then offers nothing of the kind, and doesn't say why until asked."""
+        return self.app.is_for_audience or bool(explain_watching(self.app))
 
     @property
     def _can_leave_story(self) -> bool:
@@ -264,7 +265,7 @@ class WalletView(Panels, View):
         lent = self.app.authors_account or self.app.lesson_account
         accounts = self._list_accounts()
         account = self.app.shown_account
-        is_for_audience = self.app.is_for_audience
+        is_watched = self._is_watched
         if account is not None and account not in accounts:
             return  # a thread is replacing the wallet
         if account is not None and self.has_class("-none"):  # there is a wallet now, and its keys work at once
@@ -273,7 +274,8 @@ class WalletView(Panels, View):
         self.update_classes(
             {
                 "-none": account is None,
-                "-formless": lent is not None or is_for_audience or (self._is_folded and not self._is_sending),
+                "-watched": is_watched,
+                "-formless": lent is not None or is_watched or (self._is_folded and not self._is_sending),
             }
         )
         self.strip.show_run(session, payments.node)
@@ -281,9 +283,7 @@ class WalletView(Panels, View):
             if self.is_new("width", width):
                 fit_row([*self.query("#wallet-none KeyButton").results(KeyButton)], width - 2)
             self._share_rows("#wallet-none", INVITATION_ROWS)
-            self.query_one("#wallet-invitation", Lines).show(
-                NO_ACCOUNT if is_for_audience else build_invitation(wallets)
-            )
+            self.query_one("#wallet-invitation", Lines).show(NO_ACCOUNT if is_watched else build_invitation(wallets))
             return
         views = [payments.compute_account(account.address) for account in accounts]
         self.view = view = views[accounts.index(account)]
@@ -299,7 +299,7 @@ class WalletView(Panels, View):
         self._show_account(session, account, view, holders)
         listed = view.list_history()
         empty = ELSEWHERE if any(view.has_payments or view.balance.confirmed for view in views) else NO_PAYMENTS
-        empty = "No payments yet." if is_for_audience else empty
+        empty = "No payments yet." if is_watched else empty
         if self.is_new("history of", account.address):
             self.history.forget_selection()
         self.history.show_payments(listed, holders, empty, width - SPREAD_SIDE_CELLS if self.is_spread else width)
@@ -354,9 +354,9 @@ class WalletView(Panels, View):
             state = "locked"
         else:
             state = "unlocked"
-        is_for_audience = self.app.is_for_audience
+        is_watched = self._is_watched
         name = clean(account.label, 24)
-        self._title = name if is_for_audience else f"{name} · {state}"
+        self._title = name if self.app.is_for_audience else f"{name} · {state}"
         payments = self.app.payments
         hindrance = payments.find_hindrance(account)
         has_form = not self.has_class("-formless")
@@ -377,7 +377,7 @@ class WalletView(Panels, View):
             assets[max(1, large) :],
             cells=cells,
             is_live=session.is_live,
-            is_own=not (lending or is_for_audience),
+            is_own=not (lending or is_watched),
             has_form=has_form,
             is_folded=self._is_folded,
             is_selected=self._is_account_selected,
@@ -385,10 +385,10 @@ class WalletView(Panels, View):
         if not (has_form and self._is_folded):  # a small window needs these rows for the form
             lines += _wrap_prose(describe_income(self.app, account.address), "text", cells)
             lines += _wrap_prose(payments.describe_stand_in(), "warning", cells)
-        if is_for_audience:
-            lines += _wrap_prose(self.form.describe_outage(), "warning", cells)
-        elif lending:
+        if lending and not self.app.is_for_audience:
             lines += _wrap_prose(lending, "muted", cells)
+        elif is_watched:
+            lines += _wrap_prose(self.form.describe_outage(), "warning", cells)
         elif not has_form:  # which would say so
             lines += _wrap_prose(hindrance or self.form.describe_outage(), "warning", cells)
         card = self.query_one("#wallet-card", Lines)
@@ -407,7 +407,7 @@ class WalletView(Panels, View):
         self.form.show(account, view.balance, holdings, self._fees, hindrance)
 
     def _show_replacing(self) -> None:
-        can_replace = not explain_no_replacement(self.get_payment())
+        can_replace = not (explain_no_paying(self.app) or explain_no_replacement(self.get_payment()))
         if self.is_new("buttons", can_replace) and not self.app.is_for_audience:
             keys = (("u speed up", "u"), ("x cancel", "x")) if can_replace else ()
             self.history.border_subtitle = build_key_links((f" {text} ", key) for text, key in keys)
@@ -461,8 +461,8 @@ class WalletView(Panels, View):
     def start_payment(self) -> None:
         """Focus the send form. Without a wallet, get coins first, and suggest a payment."""
         self.app.run_shown.has_own_account |= self._can_leave_story
-        if lending := self._describe_lending():
-            self.app.show_notice(lending)
+        if obstacle := explain_watching(self.app) or self._describe_lending():
+            self.app.show_notice(obstacle)
             return
         if self.app.account is None:
             get_coins(self.app)
