@@ -185,6 +185,8 @@ def _make_folder(name: str, folder: Path) -> None:
 
     open_saves_for(name).get_entry(name)
     make_directory(folder)
+    if not folder.is_dir():
+        raise click.ClickException(f"{folder} is a file, not a folder. Choose another name.")
 
 
 def _convert_run(name: str, target: Path, kind: Format, force: bool, wants_notes: bool | None) -> None:

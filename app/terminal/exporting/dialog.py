@@ -9,7 +9,7 @@ from textual import on
 from textual.widgets import Input, Select
 
 from app.base.background import IS_POSSIBLE
-from app.base.storage.import_export import propose_path, read_target
+from app.base.storage.import_export import get_exports, propose_path, read_target
 from app.base.storage.paths import get_home
 from app.base.storage.save_names import fit_name
 from app.base.text import clean
@@ -25,6 +25,7 @@ LEAD: Final = "The file has the run as it is now, without your contacts and labe
 OF_CLASS: Final = "It has the names and payments of the class, but not its answers or keys."
 LEAVE_OUT: Final = "leave out"
 INCLUDE: Final = "include"
+NOTE_CHOICES: Final = (("leave them out", LEAVE_OUT), ("include them, for anyone who gets the file", INCLUDE))
 
 
 class ExportDialog(Dialog):
@@ -37,10 +38,10 @@ class ExportDialog(Dialog):
         self._formats = [kind for kind in FORMATS.values() if IS_POSSIBLE or not kind.shows_screens]
         first = HANDOUT if HANDOUT in self._formats and has_slides(session) else SAVE
         self._stem = fit_name(name_run(session))
-        self._proposed = str(propose_path(self._stem + first.suffix))
+        self._proposed = self._propose(first)
         choices = [(f"{kind.noun} ({kind.suffix}): {kind.purpose}", kind.suffix) for kind in self._formats]
         self._format = Field("format", "as", first.suffix, choices=choices)
-        self._notes = Field("notes", "notes", LEAVE_OUT, choices=[(LEAVE_OUT, LEAVE_OUT), (INCLUDE, INCLUDE)])
+        self._notes = Field("notes", "notes", LEAVE_OUT, choices=NOTE_CHOICES)
         self._file = Field("file", "file", self._proposed)
         self._offer_notes(first)
         lead = f"{LEAD} {OF_CLASS}" if session.simulation.world.tables.owners else LEAD
@@ -52,6 +53,11 @@ class ExportDialog(Dialog):
         for field in (self._format, self._notes, self._file):
             field.caption.styles.width = 8
         super().on_mount()
+
+    def _propose(self, kind: Format) -> str:
+        """Return the path of a new file. A browser chooses the folder itself."""
+        path = propose_path(self._stem + kind.suffix)
+        return str(path) if IS_POSSIBLE else path.name
 
     def _name_notes(self, kind: Format) -> str:
         """Return the notes that a format could include; empty if there are none."""
@@ -68,7 +74,8 @@ class ExportDialog(Dialog):
     def _offer_notes(self, kind: Format) -> None:
         """Ask about the notes of a format. A choice for one format doesn't count for the next."""
         self._notes.display = bool(self._name_notes(kind))
-        self._notes.control.value = LEAVE_OUT
+        if self._notes.control.value == INCLUDE:
+            self._notes.control.value = LEAVE_OUT
 
     @on(Select.Changed, "#format")
     def on_format_chosen(self, event: Select.Changed) -> None:
@@ -81,21 +88,24 @@ class ExportDialog(Dialog):
         if suffix.lower() not in FORMATS or suffix.lower() == kind.suffix:
             return
         if typed == self._proposed:
-            self._proposed = self._file.control.value = str(propose_path(self._stem + kind.suffix))
+            self._proposed = self._propose(kind)
+            self._file.control.value = self._proposed
         else:
             self._file.control.value = stem + kind.suffix
 
     @on(Input.Changed, "#file")
     def on_file_typed(self, event: Input.Changed) -> None:
         """Select the format whose suffix has been typed."""
-        kind = FORMATS.get(os.path.splitext(event.input.value.strip())[1].lower())
-        if kind in self._formats and kind is not None:
-            self._format.control.value = kind.suffix
+        suffix = os.path.splitext(event.input.value.strip())[1].lower()
+        if FORMATS.get(suffix) in self._formats:
+            self._format.control.value = suffix
 
     def _export(self, values: Values) -> Form | None:
         """Begin the export, or return the question whether to replace a file."""
         chosen = FORMATS[values["format"]]
         target = read_target(values["file"], self._stem + chosen.suffix)
+        if not IS_POSSIBLE:  # the page downloads whatever is written there
+            target = get_exports() / target.name
         kind = find_format(target.suffix)
         if kind is None:
             kind = chosen

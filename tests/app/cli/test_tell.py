@@ -8,9 +8,12 @@ from pathlib import Path
 
 import pytest
 
+from app.run.attacks import describe_attack
+from app.run.attacks.purchase import find_purchase
 from app.run.saves.starting import build_session
 from app.timeline.narrator import Narrator
-from chain.units import SECOND, TimeUs
+from chain.simulation.commands import DoubleSpend
+from chain.units import COIN, SECOND, TimeUs
 from tests.helpers.quiet_pilot import PATIENCE_S
 
 
@@ -87,7 +90,26 @@ def test_tells_a_double_spend_without_repeating_its_beginning() -> None:
     narrator.plan("20s attack double-spend")
     text = " ".join(text for _, text in narrator.iter_sentences(TimeUs(60 * SECOND)))
     assert text.count("30 coins.") == 1
-    assert text.count("is waiting for 6 confirmations") > 1
+    assert text.count("is waiting for 6 confirmations") == 1
+    assert text.count("In secret") == 1
+    assert "now sees 1 confirmation." in text
+
+
+def test_tells_the_handing_over_once_and_each_count_when_it_is_true() -> None:
+    session = build_session("classroom", 7, None)
+    theft = DoubleSpend(1, 2, 30 * COIN, confirmations=2)
+    session.submit(theft)
+    counts = []
+    sentences = []
+    for at_us, text in Narrator(session).iter_sentences(TimeUs(90 * SECOND)):
+        sentences += text.split(". ")
+        if said := re.search(r"(?:sees|has seen) (\d+)", text):
+            counts.append(int(said[1]))
+            assert counts[-1] == find_purchase(session.simulation.world, theft, TimeUs(0), at_us).confirmations
+    assert counts == sorted(set(counts))
+    assert counts[-1] > 4
+    assert sum("over the goods" in sentence for sentence in sentences) == 1
+    assert "has handed over the goods, and sees" in describe_attack(session.simulation.world, session.now_us).text
 
 
 def test_folds_routine_blocks_and_loses_none() -> None:

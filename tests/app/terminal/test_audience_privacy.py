@@ -16,9 +16,10 @@ from app.base.storage.errors import StorageError
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
-from app.cli.saves import FORMATS, export_save
+from app.cli.saves import export_save
 from app.run.contracts.calls import build_create
 from app.run.saves.saving import save_session
+from app.terminal.exporting.formats import FORMATS
 from app.terminal.main_screen import TABS
 from app.terminal.timeline.locations import PAGES, find_selection, show_location
 from app.timeline.locations import Location, write_subject
@@ -113,6 +114,7 @@ async def test_no_screen_of_the_projector_or_an_export_has_private_words(tmp_pat
         assert result.exit_code == 0, result.output
         assert [word for word in PRIVATE if word.encode() in target.read_bytes()] == [], suffix
     assert "Maya" in (tmp_path / "talk.cast").read_text()
+    assert (tmp_path / "talk.html").read_text().count('class="screen"') == len(screens)
     assert opened == []
 
 

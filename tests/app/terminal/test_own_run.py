@@ -18,7 +18,8 @@ SEEDS, STEPS = (50, 100) if os.environ.get("CHAINROOM_FULL") else (2, 60)
 EVERYTHING = """
     open_window save kill_window delete_save_by_command
 
-    open_window start_network write_caption save save_again branch go_to_future go_to_future rename_run
+    open_window start_network write_caption save edit_listed_caption export_open_run delete_listed_caption
+    write_caption save_again branch go_to_future go_to_future rename_run
     undo_payment delete_run present write_caption remove_caption go_back take_lesson go_back
     rename_save pay_by_command export_save import_over_save save_by_command export_over_files
     start_network continue_run rename_run try_protocol start_network pay delete_run delete_save

@@ -8,17 +8,22 @@ from itertools import pairwise
 
 import pytest
 from click.testing import CliRunner
+from PIL import Image
 
+from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.run.saves.starting import read_shipped_scenario
 from app.run.saves.table import build_table
+from app.run.session import Session
 from app.run.snapshots import run_cache
 from app.terminal import recording
+from app.terminal.exporting.files import Export, build_content
+from app.terminal.exporting.formats import HANDOUT
 from app.terminal.widgets.screenshot import build_png
 from app.timeline.locations import Location, put_location
 from app.timeline.slides import compute_reading_s
-from chain.replay import Bookmark, Replay, record
+from chain.replay import Bookmark, Replay, read, record
 from chain.scenario import apply_settings, build
 from chain.units import SECOND, TimeUs
 from tests.helpers.handled_events import watch_events
@@ -160,3 +165,37 @@ def test_refuses_to_export_a_save_as_a_format_that_it_cannot_write(tmp_path, nam
     assert result.exit_code == is_refused
     assert (".png or .svg" in result.stderr) == is_refused
     assert (tmp_path / name).exists() != is_refused
+
+
+def test_a_handout_draws_the_network_only_for_a_caption_without_a_screen(still_app) -> None:
+    run = build(read_shipped_scenario("quiet"), 7)
+    run.run_until(TimeUs(SECOND))
+    locations = (Location("mempool"), Location(), Location("hologram"), Location("page", "block 00"), Location("chain"))
+    marks = tuple(put_location(Bookmark(0, f"<i>Words {number}"), own) for number, own in enumerate(locations))
+    page = build_content(Export(json.loads(json.dumps(record(run, marks))), HANDOUT)).data.decode()
+    figures = page.split("<figure>")[1:]
+    assert ['class="screen"' in figure for figure in figures] == [True, False, False, False, True]
+    assert ["Map of the nodes" in figure for figure in figures] == [False, True, True, True, False]
+    assert "Bids" in figures[0]
+    assert "Merkle" in figures[-1]
+    assert "<i>" not in page
+    assert not re.search(r"https?://(?!www.w3.org/2000/svg)", page), "it needs no internet connection"
+
+
+def test_the_gif_of_a_fork_is_small_and_waits_at_each_caption(tmp_path) -> None:
+    target = tmp_path / "fork.gif"
+    result = CliRunner().invoke(cli, ["saves", "export", "a-fork", str(target)])
+    assert result.exit_code == 0, result.output
+    assert target.stat().st_size <= 2_000_000
+    with Image.open(target) as gif:
+        assert gif.info["loop"] == 0
+        times_s = [gif.seek(number) or gif.info["duration"] / 1000 for number in range(gif.n_frames)]
+    slides = read(Saves(tmp_path, get_shipped_saves()).read("a-fork")).bookmarks
+    waits_s = [time_s for time_s in times_s[:-1] if time_s > 2]
+    assert waits_s == pytest.approx([*map(compute_reading_s, slides)], abs=0.02)
+
+
+def test_a_long_run_plays_faster_in_a_gif() -> None:
+    run = build(read_shipped_scenario("quiet"), 7)
+    run.run_until(TimeUs(36_000 * SECOND))
+    assert len(list(recording._iter_shots(Session(run), recording.GIF_PACE))) == 121

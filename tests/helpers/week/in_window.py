@@ -3,6 +3,7 @@
 from contextlib import suppress
 from unittest.mock import patch
 
+from app.base.storage.saves import read_save_file
 from app.run.saves.starting import Source, read_shipped_scenario
 from chain.errors import InvalidTransaction
 from chain.ledger.actions import Transfer
@@ -148,7 +149,42 @@ async def remove_caption(user):
     await _change_caption(user, "", user.window.player.click("Remove"))
 
 
-async def _change_caption(user, caption, way):
+@act(lambda user: _can_write_caption(user) and user.window.shown.caption, weight=0.5)
+async def edit_listed_caption(user):
+    caption = user.name("caption")
+
+    async def edit():
+        await user.window.player.press("f2")
+        await user.window.enter(caption)
+        await user.window.player.press("escape")
+
+    await _change_caption(user, caption, edit(), "run.captions")
+
+
+@act(lambda user: _can_write_caption(user) and user.window.shown.caption, weight=0.5)
+async def delete_listed_caption(user):
+    await _change_caption(user, "", user.window.player.press("f8", "enter"), "run.captions")
+
+
+@act(is_in_network, weight=0.3)
+async def export_open_run(user):
+    """It replaces a file only after a question, and no save at all."""
+    window = user.window
+    path = user.folder / "open run.json"
+    path.write_text(notes := "Her own notes")
+    await window.app.run_command("run.export")
+    await window.player.see("as it is now")
+    window.app.screen.query_one("#file").focus()
+    await window.enter(str(path))
+    await window.player.see("Replace the file?")
+    assert path.read_text() == notes
+    await window.player.press("enter")
+    await window.player.until(lambda: path.read_bytes() != notes.encode())
+    assert read_state(read_save_file(path)).caption == window.shown.caption
+    assert b"Quiz " not in path.read_bytes(), "a run is shared with its class's answers"
+
+
+async def _change_caption(user, caption, way, command="run.bookmark"):
     window = user.window
     run = window.shown
     save = run.save
@@ -156,7 +192,7 @@ async def _change_caption(user, caption, way):
     window.app.clear_notifications()
     run.caption = caption
     names = {*user.shelf.read_saves()}
-    await window.app.run_command("run.bookmark")
+    await window.app.run_command(command)
     await way
     await window.player.home_again()
     if save in user.diary.named.values() and not save.is_protected and save.caption == run.saved_caption:

@@ -33,7 +33,7 @@ COMMANDS = {
     "cli.dev:dev": "develop",
     "cli.wallet.payments:send_coins": "pay_by_command",
     "cli.wallet.multisig:_send": Unplayed("It saves with SavedRun.go_on, as wallet send does"),
-    "cli.wallet.payments:show_history": Unplayed("--csv --force uses write_csv, as saves export does"),
+    "cli.wallet.payments:show_history": Unplayed("--csv --force uses write_file, as saves export does"),
     "cli.wallet.accounts:manage_wallets": "delete_wallet_by_command",
     "cli.lesson:start_lesson": "resume_lesson_by_command",
     "cli.lesson:write_scorm": "write_over_lesson_file",
@@ -64,9 +64,11 @@ ROUTES = {
 _UNDOING = Unplayed("In a lesson, it undoes a step by branching, as B does")
 _MENU = Unplayed("The menu offers other protocols, as run.switch does")
 _WHAT_IF = Unplayed("It replays the run as run.switch does")
+_TURNING = Unplayed("It only turns to a caption")
 KEYS = {
     "key app.quit": "quit_window",
     "key run.bookmark": "write_caption",
+    "key run.captions": "edit_listed_caption",
     "key run.branch": "branch",
     "key run.futures": "go_to_future",
     "key thing.undo": "undo_payment",
@@ -94,6 +96,13 @@ DIALOGS = {
     "terminal.timeline.caption_dialog:ask_caption": "write_caption",
     "terminal.timeline.caption_dialog:_build_form[Remove]": "remove_caption",
     "terminal.timeline.caption_dialog:_build_form[Add another]": Unplayed("It saves as the dialog's main button does"),
+    "terminal.exporting.dialog:ExportDialog.__init__": "export_open_run",
+    "terminal.timeline.caption_list:ask_captions": "edit_listed_caption",
+    "terminal.timeline.caption_list:CaptionList.__init__[Edit]": "edit_listed_caption",
+    "terminal.timeline.caption_list:CaptionList.__init__[Delete]": "delete_listed_caption",
+    "terminal.timeline.caption_list:CaptionList.__init__[Export]": Unplayed("It opens the dialog of run.export"),
+    "terminal.timeline.caption_list:CaptionList.__init__[Go to]": _TURNING,
+    "terminal.timeline.caption_list:CaptionList.__init__[Present]": _TURNING,
     "terminal.timeline.saved_runs:ask_save": "save save_again",
     "terminal.timeline.run_list:ask_open": "continue_run",
     "terminal.timeline.run_list:ask_future": "go_to_future",
@@ -136,6 +145,7 @@ WAYS = JUNCTIONS | COMMANDS | ROUTES | KEYS | DIALOGS | PAGES
 
 UNPLAYED_CALLS = {
     "cli.lesson_results:write_outputs": "She grades no homework",
+    "run.csv_export:write_csv": "She exports no history of payments",
     "terminal.course.set_list:_hand_in": "She hands in no homework",
     "views.wallet.wallet:Wallets.delete_wallet": "She deletes wallets on the command line",
 }

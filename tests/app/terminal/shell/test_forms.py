@@ -31,8 +31,10 @@ from app.run.setups.nodes import NodeEditor
 from app.terminal.course.course_map import CourseMap, UnitDialog
 from app.terminal.course.questions import GuessDialog, SummaryDialog
 from app.terminal.course.welcome import FirstRunScreen
+from app.terminal.exporting.dialog import ExportDialog
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton
+from app.terminal.timeline.caption_list import CaptionList
 from app.terminal.timeline.new_run import NewRunScreen
 from app.terminal.timeline.nodes_and_plan import Draft as SetupDraft
 from app.terminal.timeline.nodes_and_plan import LineDialog, NodeDialog, PlanDialog, build_node_form
@@ -62,6 +64,7 @@ from app.views.wallet.wallet import Wallets
 from chain.ledger.actions import Transfer
 from chain.ledger.multisig import build_policy
 from chain.ledger.parameters import NINE_DECIMALS
+from chain.replay import Bookmark
 from chain.units import COIN, Address
 from chain.wallet.secret import Secret
 from tests.app.conftest import Opened
@@ -85,6 +88,10 @@ class World:
     def draft(self, account: WalletAccount) -> Draft:
         return Payments(self.program.session, self.wallets).prepare(account, Transfer(OMAR, COIN, "lunch"))
 
+    def list_captions(self) -> CaptionList:
+        self.program.session.bookmarks.replace_all([Bookmark(0, "The start", "A note"), Bookmark(1, "Then")])
+        return CaptionList()
+
     def race(self) -> RaceDialog:
         run = self.program.session.simulation
         race = Race([RunCourse(run.now_us, run, {})] * 2, Holders(run.world), may_pair=False)
@@ -103,9 +110,11 @@ RESULT = ResultView("Which?", ("This", "That"), right=0, own=1, reveal="This one
 DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "account": lambda given: AccountDialog(given.wallets),
     "artifact": lambda _: ArtifactDialog(),
+    "captions": World.list_captions,
     "choice": lambda _: ChoiceDialog("Choose", LINES, "c"),
     "contact": lambda given: ContactDialog(given.wallets.address_book, Contact("Omar", OMAR)),
     "create": lambda given: CreateWallet(given.wallets),
+    "export": lambda _: ExportDialog(),
     "fault": lambda _: FaultDialog("What goes wrong?", LINES, "c"),
     "first run": lambda _: FirstRunScreen(),
     "guess": lambda _: GuessDialog(next(iter_lessons()).question),
