@@ -7,7 +7,7 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, redirect_stderr
 from multiprocessing import get_context
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple, cast
 
 from app.base.crash_report import OUT_OF_MEMORY
 from chain.consensus.file_loading import call_with_files
@@ -26,10 +26,10 @@ POLL_S: Final = 0.1
 KILLED: Final = "Its process was ended from outside, perhaps for lack of memory."
 
 
-class _Outcome[R](NamedTuple):
+class _Outcome(NamedTuple):
     """The last message of a process."""
 
-    result: R | None = None
+    result: object = None
     problem: str = ""
 
 
@@ -70,28 +70,27 @@ def work_apart[R](work: Callable[[Report], R], report: Report) -> R:
         with sender, starting_processes():
             process.start()
         try:
-            result: R = _follow(receiver, report)
-            return result
+            return cast("R", _follow(receiver, report))
         finally:
             process.kill()
             process.join()
 
 
-def _follow[R](receiver: Connection[None, float | _Outcome[R]], report: Report) -> R:
-    message: float | _Outcome[R] = 0.0
+def _follow(receiver: Connection[None, float | _Outcome], report: Report) -> object:
+    message: float | _Outcome = 0.0
     while not isinstance(message, _Outcome):
         report(message)
         try:
             message = receiver.recv() if receiver.poll(POLL_S) else message
         except EOFError, OSError:
             raise ChainroomError(KILLED) from None
-    if message.result is None:
+    if message.problem:
         raise ChainroomError(message.problem)
     return message.result
 
 
-def _serve[R](
-    work: Callable[[Report], R], files: Sequence[ProtocolFile], sender: Connection[float | _Outcome[R], None]
+def _serve(
+    work: Callable[[Report], object], files: Sequence[ProtocolFile], sender: Connection[float | _Outcome, None]
 ) -> None:
     """Do the work, and print nothing: the terminal belongs to the parent."""
     prepare_process()

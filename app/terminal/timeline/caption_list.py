@@ -57,7 +57,7 @@ class CaptionList(ChoiceDialog):
         screens = [get_screen_title(self.app, read_location(slide)) or ANY_SCREEN for slide in self._slides]
         number_cells = len(str(len(screens)))
         screen_cells = max(map(len, screens), default=0)
-        self._has_notes = any(map(self._read_note, self._slides))
+        self._marker_cells = len(NOTE) + 2 if any(map(self._read_note, self._slides)) else 0
         return [
             Choice(
                 str(number),
@@ -76,7 +76,7 @@ class CaptionList(ChoiceDialog):
         """Draw number, time and screen before the caption, which may be cut."""
         if not choice.key:
             return super().build_line(choice, title_cells)
-        marker = fit(NOTE if choice.detail else "", len(NOTE) + 2) if self._has_notes else ""
+        marker = fit(NOTE if choice.detail else "", self._marker_cells)
         return Content.assemble((f"{choice.note}  {marker}", "dim"), clean(choice.title, 400))
 
     def describe(self, choice: Choice) -> str:
