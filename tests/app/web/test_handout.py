@@ -1,11 +1,9 @@
-"""A handout shows the chain and the story, and nothing that needs a screen."""
+"""A handout shows the chain and the story, also without the screens of its captions."""
 
 import re
-from pathlib import Path
 
-from click.testing import CliRunner
-
-from app.cli.root import cli
+from app.base.storage.paths import get_shipped_saves
+from app.base.storage.saves import read_save_file
 from app.course.catalogue import find_lesson
 from app.course.solving import solve
 from app.run.saves.starting import read_shipped_scenario
@@ -21,10 +19,12 @@ def record_run(*marks: Bookmark) -> dict:
     return record(run, marks)
 
 
-def test_draws_a_fork_before_and_after_it_is_decided(tmp_path: Path) -> None:
-    target = tmp_path / "for Frau Yılmaz.html"
-    assert CliRunner().invoke(cli, ["saves", "export", "a-fork", str(target)]).exit_code == 0
-    _, before, fork, decided, _ = target.read_text(encoding="utf-8").split("<figure>")
+def draw_without_screens(name: str) -> list[str]:
+    return build_handout(read_save_file(get_shipped_saves() / f"{name}.json")).html.split("<figure>")
+
+
+def test_draws_a_fork_before_and_after_it_is_decided() -> None:
+    _, before, fork, decided, _ = draw_without_screens("a-fork")
     assert "n03 and n08 have both found a block 12" in fork
     twelfth = r'<rect class="(\w+)"[^>]*/><text class="height" y="15">12</text><text y="26">(\w+)'
     assert re.findall(twelfth, before) == []
@@ -32,10 +32,8 @@ def test_draws_a_fork_before_and_after_it_is_decided(tmp_path: Path) -> None:
     assert re.findall(twelfth, decided) == [("chain", "n03"), ("lost", "n08")]
 
 
-def test_draws_the_secret_chain_that_a_caption_names(tmp_path: Path) -> None:
-    target = tmp_path / "theft.html"
-    assert CliRunner().invoke(cli, ["saves", "export", "payment-taken-back", str(target)]).exit_code == 0
-    *_, delivered, robbed = target.read_text(encoding="utf-8").split("<figure>")
+def test_draws_the_secret_chain_that_a_caption_names() -> None:
+    *_, delivered, robbed = draw_without_screens("payment-taken-back")
     honest, secret = delivered.split('class="lane secret"')
     assert "Kenji has delivered" in honest
     assert secret.count('class="broken"') == 12
