@@ -108,7 +108,7 @@ async def test_sharing_a_line_says_that_captions_need_an_export(tmp_path, scenar
     async with play(tmp_path, (80, 24), VIEWS, scenario=scenario) as player:
         await player.press(*in_menu("Copy this moment"))
         await player.see("Your clipboard should")
-        assert ("export”" in player.text) == has_captions
+        assert ("Export" in player.text) == has_captions
 
 
 async def test_captions_under_another_protocol_say_which_one_they_were_written_for(tmp_path):
