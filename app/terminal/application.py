@@ -19,7 +19,7 @@ from textual.worker import WorkerCancelled
 from app.base.background import IS_POSSIBLE, run_beside
 from app.base.commands import EVERYWHERE
 from app.base.keyboards import is_modifier
-from app.base.models import WorkView
+from app.base.models import CaptionView, WorkView
 from app.base.storage.errors import StorageError
 from app.terminal.delivery import Delivery
 from app.terminal.entry import show_entry
@@ -339,7 +339,7 @@ class ChainroomApp(NavigableProgram):
                 await self.autosave.end_journal()
             if return_code > 128 and not (self.is_headless or os.isatty(0)):
                 os._exit(return_code)  # the window is closed, and Textual would wait until it can write to it
-            message = "\n".join(filter(None, [*notices, problem]))
+            message = "\n".join(filter(None, [*self.waits.describe_abandoned(), *notices, problem]))
             exit_code = 1 if problem else return_code
             self.exit(return_code=exit_code, message=Text(message) if message else None)
             for child in active_children():  # experiments, whose next result Python would wait for
@@ -398,10 +398,13 @@ class ChainroomApp(NavigableProgram):
             is_taught=lesson is not None,
             name_way=partial(describe_way, self),
         )
-        if self.is_for_audience:  # the aside is a note, or says what to press
-            bars = bars._replace(caption=bars.caption._replace(aside=""))
+        bars = bars._replace(caption=self.fit_caption(bars.caption))
         screen.show_invitation(None if self.tour is None else self.tour.build_invitation())
         screen.show_bars(bars, lesson, reminder)
+
+    def fit_caption(self, caption: CaptionView) -> CaptionView:
+        """Return the caption for those who see this screen. Its aside is a note, or says what to press."""
+        return caption._replace(aside="") if self.is_for_audience else caption
 
     def follow_run(self) -> None:
         """Process new events: node names, attacks on contracts, steps of a lesson.

@@ -75,7 +75,7 @@ class Delivery:
             app.pressed_s = time.time()
         wait = app.waits.shown
         is_escape = isinstance(event, events.Key) and event.key == "escape"
-        if is_escape and wait is not None and (app.waits.is_saving or not app.screen.is_modal):
+        if is_escape and wait is not None and app.waits.takes_escape:
             wait.is_cancelled = True
         else:
             app.input_queue.put(event)

@@ -12,6 +12,7 @@ from textual.geometry import Size
 from textual.pilot import Pilot
 from textual.widget import Widget
 
+from app.base.models import CaptionView
 from app.base.storage.saves import SaveDocument
 from app.base.text import clean_lines
 from app.run.saves.starting import build_session
@@ -23,8 +24,9 @@ from app.terminal.timeline.locations import can_show, name_screen
 from app.terminal.widgets.caption_bar import CaptionBar
 from app.terminal.widgets.internals import render_screen
 from app.terminal.widgets.screenshot import build_plain_svg
+from app.timeline.captions import ON_WAY
 from app.timeline.locations import Scene, read_scene
-from app.timeline.slides import compute_reading_s, find_index, hide_notes, list_slides
+from app.timeline.slides import compute_reading_s, find_index, find_slide, has_slides, hide_notes, list_slides
 from chain.replay import Bookmark
 from chain.snapshot import Report, ignore_progress
 from chain.units import SECOND, TimeUs
@@ -46,7 +48,7 @@ class _Pace(NamedTuple):
 
 
 CAST_PACE: Final = _Pace(6, 180)
-GIF_PACE: Final = _Pace(2, 60)
+GIF_PACE: Final = _Pace(2, 30)
 
 
 class Frame(NamedTuple):
@@ -70,6 +72,9 @@ class _Stage(ChainroomApp):
     is_for_audience = True
     is_visiting = False  # a picture has no way back
 
+    is_narrated = True
+    """Whether the program describes the run between the captions."""
+
     def __init__(self, session: Session) -> None:
         super().__init__("")
         self._staged = session
@@ -77,6 +82,13 @@ class _Stage(ChainroomApp):
     def _build_session(self) -> Session:
         """Leave the user's saves and journals alone."""
         return self._staged
+
+    def fit_caption(self, caption: CaptionView) -> CaptionView:
+        """Keep the bar's rows between two captions, so that the picture doesn't jump."""
+        session = self.run_shown
+        if self.is_narrated or find_slide(session) is not None:
+            return super().fit_caption(caption)
+        return CaptionView(ON_WAY, number=caption.number) if has_slides(session) else CaptionView()
 
     def start_clock(self) -> None:
         """Leave the clock stopped."""
@@ -200,6 +212,7 @@ async def _play(app: _Stage, session: Session, pace: _Pace, report: Report) -> A
 @_on_stage
 async def draw_frames(app: _Stage, session: Session, report: Report) -> list[Frame]:
     """Return the frames of a GIF."""
+    app.is_narrated = False  # nobody can pause a GIF, and these sentences change too fast to be read
     app.follow_run()  # it bookmarks attacks on contracts
     shots = _play(app, session, GIF_PACE, report)
     return [Frame(build_plain_svg(render_screen(app.screen)), shot.lasts_s) async for shot in shots]

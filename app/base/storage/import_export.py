@@ -47,15 +47,15 @@ def read_text(path: str) -> str:
 
 def read_target(text: str, file_name: str) -> Path:
     """Parse the typed path of a file to write. A folder gets this file. Raises InvalidInput, StorageError."""
-    path = read_path(text)
+    path = read_path(text, file_name)
     is_folder = names_folder(text.strip().rstrip("'\"")) or path.is_dir()
     return path / file_name if is_folder else path
 
 
-def read_path(text: str) -> Path:
+def read_path(text: str, example: str = "labels.jsonl") -> Path:
     """Parse a typed path. Raises InvalidInput, StorageError."""
     if not text.strip() or re.search(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]", text.strip()):
-        raise InvalidInput("file", text, "the path of a file, such as ~/labels.jsonl, of printable characters")
+        raise InvalidInput("file", text, f"the path of a file, such as ~/{example}, of printable characters")
     try:
         return make_absolute(texts.find_path(text.strip()))
     except RuntimeError:

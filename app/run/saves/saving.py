@@ -83,7 +83,7 @@ def propose_name(saves: Saves, session: Session) -> str:
         minutes = session.now_us % HOUR // MINUTE
         name = fit_name(f"{session.simulation.scenario.name}-{session.simulation.seed}-{hours}h{minutes:02d}")
     else:
-        with suppress(_Unchangeable, StorageError), _hold(saves, link, _record(session)):
+        with suppress(_Unchangeable, StorageError), _hold(saves, link, record_whole_run(session)):
             return name
     taken = [LAST, BEFORE, *(entry.name for entry in saves.get_entries())]
     while not saves.is_free(free := choose_free(name, taken, NAME_LIMIT)):
@@ -95,7 +95,8 @@ def save_session(saves: Saves, session: Session, name: str) -> None:
     """Save a run under a new name, or that of its own save. Raises ExistingFile, StorageError, InvalidInput."""
     has_stored_letters = all(letter in session.tag.save.name for letter in name if is_unassigned(letter))
     name = saves.find_spelling(check_lasting_name(name.strip(), is_stored=has_stored_letters))
-    document = record_as_save(session)
+    document = record_whole_run(session)
+    document["highlights"] += list_pauses(session)
     with saves.lock(name):
         try:
             if saves.is_own(name):
@@ -108,13 +109,6 @@ def save_session(saves: Saves, session: Session, name: str) -> None:
         session.tag.save = link_save(saves, name, document)
         session.tag.number = 0
         session.has_unsaved_captions = False
-
-
-def record_as_save(session: Session) -> SaveDocument:
-    """Return what a save of the run would hold."""
-    document = _record(session)
-    document["highlights"] += list_pauses(session)
-    return document
 
 
 def _replace_own(saves: Saves, session: Session, name: str, document: SaveDocument) -> None:
@@ -142,14 +136,14 @@ def keep_captions(saves: Saves, session: Session) -> str:
         return ""
     name = ""
     try:
-        session.tag.save = _change_bookmarks(saves, link, _record(session), needs_all=is_replay)
+        session.tag.save = _change_bookmarks(saves, link, record_whole_run(session), needs_all=is_replay)
         name = session.tag.save.name if session.tag.save.bookmarks_digest != link.bookmarks_digest else ""
     except _Unchangeable as error:
         if not session.is_lesson:
             error.report(saves)
         if is_replay:
             name = propose_name(saves, session)
-            document = _record(session)
+            document = record_whole_run(session)
             saves.write(name, document)
             session.tag.save = link_save(saves, name, document)
     session.has_unsaved_captions = False
@@ -223,7 +217,7 @@ def _hold(saves: Saves, link: SaveLink, document: SaveDocument) -> Iterator[tupl
         yield entry.name, saved
 
 
-def _record(session: Session) -> SaveDocument:
+def record_whole_run(session: Session) -> SaveDocument:
     """Return the whole run, also of a replay that has not been computed to its end."""
     if session.replay is None:
         session.settle()

@@ -15,7 +15,7 @@ from app.base.storage.save_names import fit_name
 from app.base.text import clean
 from app.run.destroying import Request
 from app.run.names import name_run
-from app.terminal.exporting.formats import FORMATS, HANDOUT, LESSON_NOTES, SAVE, Format, find_format
+from app.terminal.exporting.formats import FORMATS, HANDOUT, LESSON_NOTES, SAVE, Format, add_suffix, find_format
 from app.terminal.exporting.job import Order, start_export
 from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -31,6 +31,7 @@ NOTE_CHOICES: Final = (("leave them out", LEAVE_OUT), ("include them, for anyone
 class ExportDialog(Dialog):
     """Choose a format and a file for the run. Notes are left out unless you include them."""
 
+    DEFAULT_CSS = "ExportDialog Field Label { width: 8; }"
     app: WalletProgram
 
     def __init__(self) -> None:
@@ -49,10 +50,15 @@ class ExportDialog(Dialog):
         super().__init__(Form(title, lead, [self._format, self._notes, self._file], "Export", self._export, width=90))
 
     def on_mount(self) -> None:
-        """Keep the labels short, since a path needs the room."""
-        for field in (self._format, self._notes, self._file):
-            field.caption.styles.width = 8
+        """Follow the lists."""
+        for field in (self._format, self._notes):
+            self.watch(field.control, "expanded", self._leave_list, init=False)
         super().on_mount()
+
+    def _leave_list(self, is_open: bool) -> None:
+        """After a choice, enter exports. It would otherwise open the list again."""
+        if not is_open:
+            self.call_later(self._file.control.focus)
 
     def _propose(self, kind: Format) -> str:
         """Return the path of a new file. A browser chooses the folder itself."""
@@ -106,10 +112,8 @@ class ExportDialog(Dialog):
         target = read_target(values["file"], self._stem + chosen.suffix)
         if not IS_POSSIBLE:  # the page downloads whatever is written there
             target = get_exports() / target.name
-        kind = find_format(target.suffix)
-        if kind is None:
-            kind = chosen
-            target = target.with_name(target.name + kind.suffix)
+        kind = find_format(target.suffix) or chosen
+        target = add_suffix(target, kind)
         if kind not in self._formats:
             raise Refused(f"A browser can't make a {kind.suffix} file. Install chainroom for that.", "file")
         self._check_folder(target)

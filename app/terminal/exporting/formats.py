@@ -1,5 +1,6 @@
 """The formats in which a run can be exported. The command line and the dialog offer the same ones."""
 
+from pathlib import Path
 from typing import Final, NamedTuple
 
 from chain.errors import InvalidInput
@@ -41,6 +42,11 @@ def find_format(suffix: str) -> Format | None:
         sentence = f"A run can't be exported as {suffix}. Use {_describe_formats()}."
         raise InvalidInput("file", suffix, join_choices(list(FORMATS)), sentence=sentence)
     return FORMATS.get(suffix.lower())
+
+
+def add_suffix(path: Path, kind: Format) -> Path:
+    """Return a path that ends in a format's suffix. A dot in a name, as in ``week 1.2``, begins none."""
+    return path if path.suffix.lower() == kind.suffix else path.with_name(path.name + kind.suffix)
 
 
 def _describe_formats() -> str:

@@ -12,10 +12,10 @@ from app.run.advice import explain_mistake
 from app.run.destroying import Request, write_file
 from app.run.names import name_run
 from app.run.processes import work_apart
-from app.run.saves.saving import record_as_save
+from app.run.saves.saving import record_whole_run
 from app.run.tag import SaveLink
 from app.terminal.exporting.files import Export, build_content, name_after_save
-from app.terminal.exporting.formats import SAVE, Format
+from app.terminal.exporting.formats import SAVE, Format, add_suffix
 from app.terminal.shell.forms import Dialog, Field, Form, Values
 from app.terminal.shell.program import Program
 from app.terminal.shell.waiting import Cancelled
@@ -43,7 +43,7 @@ def start_export(app: Program, order: Order) -> None:
     """Take the open run as it is now, and begin to export it."""
     session = app.run_shown
     name = name_run(session)
-    document = record_as_save(session)
+    document = record_whole_run(session)  # without the slide on screen, since others begin at the start
     link = session.tag.save
     if order.format != SAVE and link.name and not link.is_automatic:
         document = name_after_save(document, link.name)
@@ -55,7 +55,7 @@ async def _export(app: Program, export: Export, order: Order) -> None:
     build = partial(build_content, export)
     is_quick = order.format == SAVE or not IS_POSSIBLE
     try:
-        with app.waits.begin(WorkView(f"Exporting the {order.format.noun}")) as wait:
+        with app.waits.begin(WorkView(f"Exporting the {order.format.noun}"), is_background=True) as wait:
             content = await run_beside(build if is_quick else partial(work_apart, build), wait.report)
             wait.report(1)
     except Cancelled:
@@ -84,7 +84,8 @@ def _ask_for_another_file(app: Program, order: Order, data: bytes, error: Chainr
     """Keep the work of an export that couldn't be written."""
 
     def write(values: Values) -> None:
-        _write(app, order._replace(target=read_target(values["file"], order.target.name), request=None), data)
+        target = add_suffix(read_target(values["file"], order.target.name), order.format)
+        _write(app, order._replace(target=target, request=None), data)
 
     lead = f"The {order.format.noun} is ready, but {end_sentence(explain_mistake(error))} Choose another file."
     field = Field("file", "file", str(propose_path(order.target.name)))

@@ -77,6 +77,7 @@ class ChoiceDialog(Dialog):
         bind("home", "move('first')", "choice.first", "First line", priority=True),
         bind("end", "move('last')", "choice.last", "Last line", priority=True),
     ]
+    LIST: type[OptionList] = OptionList
 
     def __init__(
         self,
@@ -94,7 +95,7 @@ class ChoiceDialog(Dialog):
         """The lines that are listed now."""
         self._current = current
         self._preview = preview
-        self._list = OptionList(compact=True, classes="entry")
+        self._list = self.LIST(compact=True, classes="entry")
         self._in_full = Description(classes="in-full")
         self._rest: Timer | None = None
         """Starts the preview."""
@@ -161,6 +162,10 @@ class ChoiceDialog(Dialog):
             self._in_full.show(f"{best.title}: {best.note}")
         else:
             self._list.action_first()
+
+    def _get_key(self) -> str:
+        option = self._list.highlighted_option
+        return "" if option is None else option.id or ""
 
     def build_line(self, choice: Choice, title_cells: int) -> Content:
         """Return how a heading or a choice is drawn."""

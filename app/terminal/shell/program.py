@@ -240,7 +240,10 @@ class Program(BaseApp):
 
     def find_work(self) -> WorkView | None:
         """Return the work for which the user is waiting, if any."""
-        return None if self.waits.shown is None else self.waits.shown.view
+        wait = self.waits.shown
+        if wait is None:
+            return None
+        return wait.view if self.waits.takes_escape else wait.view._replace(escape="")
 
     def arrange_lesson(self) -> None:
         """Open or close the screen that a lesson with figures has to itself."""

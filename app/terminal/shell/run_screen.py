@@ -207,6 +207,8 @@ class RunScreen(Phased, Selecting, BaseScreen):
 
     def show_work(self, work: WorkView) -> None:
         """Let the bars say how far some work is, without reading the run."""
+        if self.app.is_presenting and work.escape:  # there is no key line
+            work = work._replace(title=f"{work.title} · {name_key('go.back')} to {work.escape}")
         for header in self.query_children(HeaderBar):
             header.show(header.view._replace(state=work.state))
         for transport in self.query_children(TransportBar):

@@ -22,6 +22,8 @@ class Wait:
     """One piece of work."""
 
     view: WorkView
+    is_background: bool = False
+    """Whether the user goes on meanwhile. Escape then closes a page, and cancels only on the home screen."""
     is_shown: bool = False
     is_cancelled: bool = False
 
@@ -52,10 +54,24 @@ class Waits:
         """Whether a thread reads all of the run. Clock, input and drawing wait, since even reading fills caches."""
         return any(wait.view.state == "saving" for wait in self._waits)
 
+    @property
+    def takes_escape(self) -> bool:
+        """Whether escape is meant for the work that is shown."""
+        if self.shown is None:
+            return False
+        is_left_to_screen = len(self._app.screen_stack) > 1 if self.shown.is_background else self._app.screen.is_modal
+        return self.is_saving or not is_left_to_screen
+
+    def describe_abandoned(self) -> list[str]:
+        """Return what quitting now would leave undone without the user's having waited for it."""
+        return [
+            f"{wait.view.title} was cancelled, so no file was written." for wait in self._waits if wait.is_background
+        ]
+
     @contextmanager
-    def begin(self, view: WorkView) -> Iterator[Wait]:
+    def begin(self, view: WorkView, *, is_background: bool = False) -> Iterator[Wait]:
         """Show work for the duration of a block."""
-        wait = Wait(view)
+        wait = Wait(view, is_background)
 
         def show() -> None:
             wait.is_shown = not self.is_silent

@@ -4,7 +4,7 @@ from functools import partial
 from typing import Final
 
 from msgspec.structs import replace
-from textual import on
+from textual import events, on
 from textual.content import Content
 from textual.widgets import OptionList
 
@@ -30,10 +30,23 @@ OF_LESSON: Final = "This caption records a step of the lesson, so it can't be ch
 CHANGED: Final = "The captions have changed meanwhile. Go back, and select one again."
 
 
+class _Lines(OptionList):
+    """A click on another line only selects it, so that the buttons can act on it. The search keeps the keys."""
+
+    FOCUS_ON_CLICK = False
+
+    def on_click(self, event: events.Click) -> None:
+        line = event.style.meta.get("option")
+        if line is not None and line != self.highlighted:
+            event.prevent_default()
+            self.highlighted = line
+
+
 class CaptionList(ChoiceDialog):
     """Select a caption to go to, edit, delete or present from. Type to search."""
 
     DEFAULT_CSS = "CaptionList Form .in-full { height: 4; margin-top: 1; }"
+    LIST = _Lines
     app: WalletProgram
 
     def __init__(self) -> None:
@@ -90,10 +103,9 @@ class CaptionList(ChoiceDialog):
 
     def _get_slide(self) -> Bookmark:
         """Return the highlighted caption itself, since two may be equal. Raises Refused."""
-        option = self._list.highlighted_option
-        if option is None or not option.id:
+        if not (key := self._get_key()):
             raise Refused("Select a caption first.")
-        return self._slides[int(option.id) - 1]
+        return self._slides[int(key) - 1]
 
     # Showing ---------------------------------------------------------------------------------------------------------
 

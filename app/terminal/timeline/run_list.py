@@ -218,10 +218,6 @@ class OpenDialog(ChoiceDialog):
 
     # Choosing --------------------------------------------------------------------------------------------------------
 
-    def _get_key(self) -> str:
-        option = self._list.highlighted_option
-        return "" if option is None else option.id or ""
-
     def _get_row(self) -> Row:
         return self._runs.rows.get(self._get_key(), Row())
 

@@ -15,7 +15,6 @@ from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.run.saves.starting import read_shipped_scenario
 from app.run.saves.table import build_table
-from app.run.session import Session
 from app.run.snapshots import run_cache
 from app.terminal import recording
 from app.terminal.exporting.files import Export, build_content
@@ -25,7 +24,7 @@ from app.timeline.locations import Location, put_location
 from app.timeline.slides import compute_reading_s
 from chain.replay import Bookmark, Replay, read, record
 from chain.scenario import apply_settings, build
-from chain.units import SECOND, TimeUs
+from chain.units import HOUR, SECOND, TimeUs
 from tests.helpers.handled_events import watch_events
 
 pytestmark = pytest.mark.ui
@@ -195,7 +194,10 @@ def test_the_gif_of_a_fork_is_small_and_waits_at_each_caption(tmp_path) -> None:
     assert waits_s == pytest.approx([*map(compute_reading_s, slides)], abs=0.02)
 
 
-def test_a_long_run_plays_faster_in_a_gif() -> None:
+def test_a_gif_plays_a_long_run_faster_and_has_no_words_that_flash_by(still_app) -> None:
     run = build(read_shipped_scenario("quiet"), 7)
     run.run_until(TimeUs(36_000 * SECOND))
-    assert len(list(recording._iter_shots(Session(run), recording.GIF_PACE))) == 121
+    frames = recording.draw_frames(json.loads(json.dumps(record(run, (Bookmark(TimeUs(HOUR + 1), "Aloud"),)))))
+    assert len(frames) == 62
+    assert [frame.lasts_s > 2 for frame in frames] == ["Aloud" in frame.svg for frame in frames]
+    assert not [frame for frame in frames if "started" in frame.svg]

@@ -41,7 +41,7 @@ def ask_to_save_table(app: Program, readings: Readings) -> None:
 
 async def _save(app: Program, table: BlockTable, path: str) -> None:
     try:
-        with app.waits.begin(WorkView("Computing the table")) as wait:
+        with app.waits.begin(WorkView("Computing the table"), is_background=True) as wait:
             text = await _compute(table, wait)
     except Cancelled:
         app.show_notice("The table export was cancelled, so no file was written.")

@@ -6,8 +6,10 @@ from multiprocessing import active_children
 import pytest
 from PIL import Image
 
+from app.base.entities import Entity
 from app.base.storage.saves import read_save_file
 from app.course.catalogue import find_lesson
+from app.run.saves.starting import build_session
 from app.terminal.course.lesson import open_lesson
 from app.terminal.exporting.dialog import ExportDialog
 from app.terminal.exporting.formats import FORMATS
@@ -59,10 +61,10 @@ async def test_a_lecturer_exports_a_save_a_handout_and_a_gif_without_private_wor
         await save_lecture(player)
         saves = read_saves(tmp_path)
         await player.advance(3)  # the save no longer has all of the run
+        await player.press(*in_menu("Captions"), "home", "down", "enter")
         for words, name in (("save", "lecture.json"), ("handout", "lecture.html"), ("gif", "lecture.gif")):
             await open_dialog(player)
-            await player.press(*words, "enter")
-            await player.click("Export ")
+            await player.press(*words, "enter", "enter")
             await see_notice(player, "was exported as")
             assert name in player.text
             assert [word for word in PRIVATE if word.encode() in (exports / name).read_bytes()] == []
@@ -74,6 +76,7 @@ async def test_a_lecturer_exports_a_save_a_handout_and_a_gif_without_private_wor
     while not replay.is_finished:
         replay.advance()
     assert replay.simulation.now_us == end_us
+    assert build_session(None, None, read_save_file(exports / "lecture.json")).cursor_us == 0
     assert tuple(bookmark.name for bookmark in replay.document.bookmarks) == CAPTIONS
 
     figures = [read_words(part) for part in (exports / "lecture.html").read_text().split("<figure>")[1:]]
@@ -96,16 +99,16 @@ async def test_notes_are_included_only_for_the_export_that_chooses_them(tmp_path
             await type_file(player, folder / name)
             await player.see("leave them out")
             if keys:
-                await player.press("shift+tab", *keys, "enter", "tab")
+                await player.press("shift+tab", *keys, "enter")
             await player.press("enter")
             await see_notice(player, f"It {'includes' if has_notes else 'leaves out'} 1 speaker note.")
             assert (NOTE in (folder / name).read_text()) == has_notes
         assert read_saves(tmp_path) == {}
 
         await open_dialog(player)
-        await player.press("tab", *"inc", "enter", "shift+tab", *"save", "enter")
+        await player.press("tab", *"inc", "enter", "shift+tab", "shift+tab", *"save", "enter")
         await player.see("leave them out")
-        await player.press(*"table", "enter")
+        await player.press("shift+tab", "shift+tab", *"table", "enter")
         assert "leave them out" not in player.text
 
 
@@ -174,12 +177,30 @@ async def test_escape_ends_an_export_and_its_process(tmp_path, monkeypatch):
     async with play(tmp_path, scenario="classroom") as player:
         await player.advance(300)
         await open_dialog(player)
-        await player.press(*"gif", "enter", "tab", "enter")
+        await player.press(*"gif", "enter", "enter")
         await player.until(lambda: re.search(r"Exporting the animation · [1-9]\d* %", player.text))
+        player.app.open_entity(Entity("node", 0))
+        await player.until(lambda: "esc back" in player.text)
+        await player.press("escape")
+        await player.see("esc cancel")
         await player.press("escape")
         await see_notice(player, "The export was cancelled")
         assert active_children() == []
     assert not (tmp_path / "exports").exists()
+
+
+async def test_quitting_says_that_an_export_was_not_finished(tmp_path, monkeypatch):
+    monkeypatch.setattr("app.terminal.shell.waiting.SHOW_EVERY_S", 0.05)
+    messages = []
+    async with play(tmp_path, scenario="classroom") as player:
+        await player.advance(300)
+        await player.press(*in_menu("Presenter mode"))
+        await open_dialog(player)
+        await player.press(*"gif", "enter", "enter")
+        await player.see("Exporting the animation · esc to cancel")
+        monkeypatch.setattr(player.app, "exit", lambda message, **_: messages.append(str(message)))
+        await player.app.action_quit()
+    assert messages == ["Exporting the animation was cancelled, so no file was written."]
 
 
 async def test_offers_every_format_and_in_a_browser_those_that_work_there(tmp_path, monkeypatch):

@@ -46,6 +46,8 @@ async def test_a_lecturer_corrects_deletes_and_presents_from_one_list(tmp_path):
         await player.see("Delete caption 1?")
         await player.press("escape")
         assert read_saved(player) == (first, corrected, third, last)
+        await player.press("end")
+        await player.click(CAPTIONS[0])
         await player.click("Delete")
         await player.see("Delete caption 1?")
         await player.press("enter")
@@ -126,6 +128,8 @@ async def test_a_recording_is_changed_in_a_copy_and_opens_at_any_caption(tmp_pat
         await player.see("This is a new copy")
         assert read_saved(player, "first-payment") == shipped
         assert read_saved(player, player.session.tag.save.name) == shipped[1:]
-        await player.press("end", "enter")
+        await player.click(shipped[-1].name[:20])
+        await player.expect(CaptionList)
+        await player.click("3  00:")
         await player.until(lambda: name_screen(player.app) == read_location(shipped[-1]).screen)
         await player.until(lambda: player.session.cursor_us == shipped[-1].time_us)
