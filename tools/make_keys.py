@@ -1,6 +1,7 @@
 """Generate docs/keys.md from the command registry: ``python tools/make_keys.py``."""
 
 from pathlib import Path
+from textwrap import fill
 from typing import Final
 
 from app.base.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec, format_key, get_key
@@ -38,6 +39,12 @@ columns. It never changes a value.
 
 On a Russian, Ukrainian, Greek, Hebrew, Arabic or Korean keyboard, press the key in the place of the Latin letter.
 
+## Typing
+
+In every field, search and editor, `ctrl+w`, `ctrl+backspace` and `alt+backspace` delete the word before the cursor. In a
+password, they delete everything before it, since a password shows no words. `shift+backspace` deletes a letter. Some
+terminals send `ctrl+backspace` as a plain `backspace`.
+
 ## Copying and pasting
 
 Drag over prose, source code or the manual to select text. Elsewhere, a drag selects an item without opening it.
@@ -67,6 +74,13 @@ never does. chainroom reads the clipboard only when you paste.
 
 The mouse picks, drags and holds, too. The keys that change a run do nothing on a lesson's own screen.
 """
+NOTES: Final = {
+    "wallet": (
+        "`e` opens **More**, and `j` follows the selected payment's [journey](wallet.md#following-a-payment). `u` and "
+        "`x` work there too, as long as your payment waits in the present."
+    ),
+}
+"""What follows a scope's table."""
 
 
 def build_row(spec: CommandSpec) -> str:
@@ -85,6 +99,8 @@ def build_page() -> str:
         parts.append(
             "\n".join([f"## {title}", "", "| key | command | what it does |", "| --- | --- | --- |", *rows, ""])
         )
+        if scope in NOTES:
+            parts.append(f"{fill(NOTES[scope], 120)}\n")
     return "\n".join(parts)
 
 

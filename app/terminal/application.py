@@ -406,6 +406,10 @@ class ChainroomApp(NavigableProgram):
         """Return the caption for those who see this screen. Its aside is a note, or says what to press."""
         return caption._replace(aside="") if self.is_for_audience else caption
 
+    @property
+    def is_paying_for_tour(self) -> bool:
+        return self.tour is not None and self.tour.awaits_payment
+
     def follow_run(self) -> None:
         """Process new events: node names, attacks on contracts, steps of a lesson.
 

@@ -49,6 +49,7 @@ SUMMARY_CELLS: Final = 130
 """Room for the titles in a group, below the list."""
 MOVING_ON: Final = ("go.panel", "go.focus")
 """Commands that move within a page. They are listed with its own."""
+MINING_GROUP: Final = (*MENU_MINING, "do.mine")
 NO_ACCOUNT: Final = "You don't have an account yet. Get some coins or create a wallet."
 NO_MINING: Final = "Under this protocol, a node can't choose when it makes a block."
 IN_DIALOG: Final = "Close this dialog first."
@@ -81,12 +82,11 @@ def build_menu(app: WalletProgram) -> MenuEntry:
         entries[command_id] = _check_first(app, command_id, entries[command_id])
     own_ids.sort(key=partial(_rank, screen))
     first = [entries[command_id] for command_id in _choose_first(entries, own_ids)]
-    general = {command_id: entry for command_id, entry in entries.items() if command_id not in own_ids}
-    payments = [general.pop(command_id) for command_id in MENU_PAYMENTS if command_id in general]
-    mining = [general.pop(command_id) for command_id in (*MENU_MINING, "do.mine") if command_id in general]
+    placed = {*own_ids, *MENU_PAYMENTS, *MINING_GROUP}
+    general = {command_id: entry for command_id, entry in entries.items() if command_id not in placed}
     groups = [
         _build_group("On this page", [entries[command_id] for command_id in own_ids]),
-        _build_group(WALLET_GROUP, [*payments, *_iter_wallet_entries(app), *_add_heading("Mining", mining)]),
+        _build_wallet_group(app, entries),
         *_iter_groups(app, general),
     ]
     everything = MenuEntry(
@@ -228,28 +228,33 @@ def _name(app: WalletProgram, entity: Entity) -> str:
 
 
 def _build_group(title: str, entries: list[MenuEntry]) -> MenuEntry:
-    summary = " · ".join(entry.title for entry in entries if entry.act)
+    summary = " · ".join(entry.title for entry in entries)
     return MenuEntry(title, cut(summary, SUMMARY_CELLS), group=tuple(entries))
 
 
-def _iter_wallet_entries(app: WalletProgram) -> Iterator[MenuEntry]:
-    """Yield the wallet's entries under their headings. They work from every page."""
+def _build_wallet_group(app: WalletProgram, entries: Entries) -> MenuEntry:
+    """Return the wallet's frequent entries, and a row for each of its groups. They work from every page."""
+    listed = {title: list(_iter_wallet_entries(app, title)) for title in wallet.GROUPS}
+    listed[wallet.PAYING][:0] = [entries[command_id] for command_id in MENU_PAYMENTS if command_id in entries]
+    listed["Mining"] = [entries[command_id] for command_id in MINING_GROUP if command_id in entries]
+    groups = [_build_group(title, group) for title, group in listed.items() if group]
+    by_title = {entry.title: entry for entry in list_commands(groups)}
+    titles = wallet.FIRST_STEPS if app.account is None else wallet.FREQUENT
+    return _build_group(WALLET_GROUP, [*(by_title[title] for title in titles if title in by_title), *groups])
+
+
+def _iter_wallet_entries(app: WalletProgram, group: str) -> Iterator[MenuEntry]:
     if app.get_view("wallet") is None:
         return
-    needing_account = wallet.MENU[: wallet.MENU.index(wallet.FIRST_WITHOUT_ACCOUNT)]
-    blocked = needing_account if app.account is None else ()
-    for choice in sorted(wallet.MENU, key=lambda choice: choice in blocked):
+    is_blocked = app.account is None and group not in wallet.WITHOUT_ACCOUNT
+    for choice in wallet.GROUPS[group]:
         yield MenuEntry(
             choice.title,
             choice.note and to_sentence(choice.note),
-            partial(app.run_in_wallet, choice.key) if choice.key else None,
-            obstacle=NO_ACCOUNT if choice in blocked and choice.key else "",
+            partial(app.run_in_wallet, choice.key),
+            obstacle=NO_ACCOUNT if is_blocked else "",
             words=choice.more,
         )
-
-
-def _add_heading(title: str, entries: list[MenuEntry]) -> list[MenuEntry]:
-    return [MenuEntry(title), *entries] if entries else []
 
 
 def _iter_groups(app: WalletProgram, general: Entries) -> Iterator[MenuEntry]:

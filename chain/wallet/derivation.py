@@ -57,6 +57,7 @@ DEFAULT_PRESET: Final = "chainroom"
 DEFAULT_PATH: Final = PRESETS[DEFAULT_PRESET].format(account=0)
 
 _ETHEREUM_PATH: Final = re.compile(r"m/44'/60'/\d+'/\d+/\d+", re.ASCII)
+_LETTER_MARK: Final = re.compile(r"(?<=[0-9}])[hH](?=/|$)")
 _ACCOUNT: Final = "{account}"
 _ALLOWED_PATH: Final = "m, then /index' for each level, as in m/44'/1'/0'/0'"
 
@@ -100,12 +101,17 @@ def get_path(account: int, preset: str = DEFAULT_PRESET) -> str:
         raise InvalidInput("account number", account, f"0: the path {pattern} leads to one account", sentence=sentence)
     path = pattern.replace(_ACCOUNT, str(account))
     check_path(path)
-    return path
+    return normalize_path(path)
+
+
+def normalize_path(path: str) -> str:
+    """Return a path, or a preset, with apostrophes in place of the marks ``h`` and ``H``."""
+    return _LETTER_MARK.sub("'", path.strip())
 
 
 def is_ethereum_path(path: str) -> bool:
     """Return whether a path leads to an Ethereum account."""
-    return _ETHEREUM_PATH.fullmatch(path.strip()) is not None
+    return _ETHEREUM_PATH.fullmatch(normalize_path(path)) is not None
 
 
 def check_path(path: str) -> None:
@@ -161,4 +167,4 @@ def derive_key(seed: Secret[bytes], path: str = DEFAULT_PATH) -> DerivedKey:
             if is_ethereum:  # invalid keys have a probability of 2**-127 and are ignored
                 node = ((int.from_bytes(node[:32]) + key) % N).to_bytes(32) + node[32:]
     public_key = PublicKey(b"") if is_ethereum else get_public_key(node[:32])
-    return DerivedKey(path.strip(), Secret(node[:32]), public_key, Secret(node[32:]))
+    return DerivedKey(normalize_path(path), Secret(node[:32]), public_key, Secret(node[32:]))

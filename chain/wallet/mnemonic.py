@@ -5,11 +5,11 @@ the language is only needed to check it, not to derive keys.
 
 Invariants: this module uses no randomness; entropy is an argument. Errors contain at most a single word of the phrase,
 which is in no list. The seed does not depend on how the words are typed: case, spaces, composed or decomposed accents,
-one per line, numbered, with commas, or only their first four letters.
+one per line, numbered, with commas, only their first four letters, or in French and Spanish without accents.
 
 Source: BIP-39, with word lists and encoding from the package ``mnemonic`` (the reference implementation). Some phrases
 are valid in several languages: English and French share a hundred words, the two Chinese lists 1275 at the same
-positions. The first language in LANGUAGES with a correct checksum is used.
+positions. The first language in LANGUAGES with a correct checksum is used, preferably one that needs no accents added.
 """
 
 import hashlib
@@ -56,6 +56,10 @@ _UNSPACED: Final = re.compile(r"(?<![\u4e00-\u9fff])[\u4e00-\u9fff]{12,24}(?![\u
 """A Chinese phrase without spaces, in which each character is a word."""
 _SHORTENED: Final = 4
 """Number of letters that identify a word in a BIP-39 list."""
+
+_WITH_OPTIONAL_ACCENTS: Final = ("french", "spanish")
+"""BIP-39 has chosen their words to differ without accents, too. Elsewhere, a mark can make another letter, and another
+word: Turkish lists both "acı" and "açı"."""
 
 NO_PASSPHRASE: Final = Secret("")
 _LONGEST_WORD: Final = 24  # longer than any listed word, so the rest does not affect suggestions
@@ -164,7 +168,7 @@ def check_phrase(text: str, language: str | None = None) -> Phrase:
     if len(typed) not in WORD_COUNTS:
         raise WrongWordCount(len(typed))
     languages = LANGUAGES if language is None else (language,)
-    whole = {name: [_complete(word, name) for word in typed] for name in languages}
+    whole = {name: [complete_spelling(word, name) for word in typed] for name in languages}
     known = {name: sum(word in _get_word_index(name) for word in words) for name, words in whole.items()}
     best_count = max(known.values())
     candidates = [name for name, count in known.items() if count == best_count]
@@ -174,7 +178,7 @@ def check_phrase(text: str, language: str | None = None) -> Phrase:
         for position, word in enumerate(whole[likeliest], start=1):
             if word not in word_index:
                 raise UnknownWord(position, word, likeliest, find_nearest_words(word, likeliest))
-    for name in candidates:
+    for name in sorted(candidates, key=lambda name: _needs_accents(typed, name)):
         with suppress(ValueError):  # the checksum is wrong
             entropy = Mnemonic(name, [*get_word_list(name)]).to_entropy(whole[name])
             return Phrase(name, Secret(" ".join(whole[name])), Secret(bytes(entropy)))
@@ -214,10 +218,35 @@ def contains_phrase(text: str) -> bool:
     words = split_words(text)
     fewest = WORD_COUNTS[0]
     for language in LANGUAGES if len(words) >= fewest else ():
-        known = [_complete(word, language) in _get_word_index(language) for word in words]
+        known = [complete_spelling(word, language) in _get_word_index(language) for word in words]
         if any(sum(known[start : start + fewest]) >= fewest - 1 for start in range(len(known) - fewest + 1)):
             return True
     return False
+
+
+def complete_spelling(word: str, language: str) -> str:
+    """Return the listed word for one that is abbreviated or lacks optional accents; if there is none, the word itself.
+
+    The result is in lower case and NFKD.
+    """
+    whole = _complete(_normalize(word), language)
+    if whole in _get_word_index(language) or language not in _WITH_OPTIONAL_ACCENTS:
+        return whole
+    return _get_plain_spellings(language).get(_strip_accents(whole), whole)
+
+
+def _needs_accents(typed: list[str], language: str) -> bool:
+    return any(_complete(word, language) not in _get_word_index(language) for word in typed)
+
+
+@cache
+def _get_plain_spellings(language: str) -> Mapping[str, str]:
+    """Return the words by their spellings without accents, whole and abbreviated."""
+    spellings = {}
+    for listed, plain in zip(get_word_list(language), _get_plain_words(language), strict=True):
+        for length in range(min(_SHORTENED, len(plain)), len(plain) + 1):
+            spellings[plain[:length]] = listed
+    return MappingProxyType(spellings)
 
 
 def _complete(word: str, language: str) -> str:

@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 from urllib.parse import quote, unquote
 
 from chain.errors import InvalidInput, format_value
-from chain.units import COIN_DECIMALS, Address, Amount, format_amount, parse_amount
+from chain.units import COIN_DECIMALS, COIN_SYMBOL, Address, Amount, format_amount, parse_amount
 from chain.wallet.address import decode_address, encode_address, is_address
 
 SCHEME: Final = "chainroom:"
@@ -85,6 +85,19 @@ def parse_link(text: str, coin_decimals: int = COIN_DECIMALS) -> PaymentLink:
             phrase=f"at most {LABEL_LIMIT} characters long",
         )
     return PaymentLink(recipient, _read_amount(parts, coin_decimals), label, parts.get("memo", ""))
+
+
+def check_amount(link: PaymentLink, units: int | None, typed: str, coin_decimals: int = COIN_DECIMALS) -> None:
+    """Raise InvalidInput if a link asks for another amount than the ``typed`` one, whose units are None unless it is a
+    number of coins.
+    """
+    if link.amount is not None and units != link.amount:
+        asked = f"{format_amount(link.amount, coin_decimals=coin_decimals)} {COIN_SYMBOL}"
+        sentence = (
+            f"The link asks for {asked}, but the amount is {format_value(typed.strip())}. "
+            "Make them agree, or use only the address."
+        )
+        raise InvalidInput("amount", typed, f"{asked}, as in the link", sentence=sentence)
 
 
 def _read_amount(parts: dict[str, str], coin_decimals: int) -> Amount | None:

@@ -135,9 +135,10 @@ class Player:
         await self.expect(ReviewDialog)
 
     async def sign(self) -> None:
-        """Confirm the review of a payment, and leave the page that follows it."""
+        """Confirm the review of a payment, and leave its journey if it is the first one."""
+        is_first = not self.app.has_shown_journey
         await self.press("enter")
-        await self.leave_following()
+        await (self.leave_following() if is_first else self.home_again())
 
     async def leave_following(self) -> None:
         await self.expect(FollowPage)

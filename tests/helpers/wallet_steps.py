@@ -6,10 +6,11 @@ from app.run.contracts.calls import build_create
 from app.terminal.shell.dialogs import TextDialog
 from app.terminal.shell.forms import Dialog
 from app.terminal.shell.menu import MenuScreen
-from app.terminal.views.wallet.menu import MENU
+from app.terminal.views.wallet.menu import GROUPS
 from chain.contracts.library import load_artifact
 from tests.helpers.wallet_player import Player
 
+MENU = [item for group in GROUPS.values() for item in group]
 OTHER_PHRASE = "zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo wrong"
 FIRST = "cr1qh0c7q29twyxfhzg32fskp5jsv59e98nnd05ft5"
 SECOND = "cr1qdx66gjzvm7wymf7u28j9r3z6jwek8nn7xfa5pf"
@@ -21,9 +22,10 @@ async def choose(player: Player, name: str) -> None:
         await player.press("escape")
     await player.press("e")
     menu = await player.expect(MenuScreen)
-    title = next(item.title for item in MENU if name in item.key)
-    menu.options.highlighted = [entry.title for entry in menu.entries].index(title)
-    await player.press("enter")
+    way = next((group, item.title) for group, items in GROUPS.items() for item in items if name in item.key)
+    for title in way:
+        menu.options.highlighted = [entry.title for entry in menu.entries].index(title)
+        await player.press("enter")
 
 
 async def fill(player: Player, *texts: str) -> None:

@@ -17,7 +17,7 @@ from chain.errors import ChainroomError, InvalidInput, format_value
 from chain.ledger.multisig import Policy, build_policy
 from chain.units import Address
 from chain.wallet.address import compute_address, decode_address, encode_address, encode_ethereum_address
-from chain.wallet.derivation import DerivedKey, check_path, is_ethereum_path
+from chain.wallet.derivation import DerivedKey, check_path, is_ethereum_path, normalize_path
 
 LABEL_LIMIT: Final = 40
 JOINERS: Final = "\u200c\u200d"
@@ -172,15 +172,16 @@ def _read_account(number: int, document: Any) -> WalletAccount:
             number=number, label=label, address=address, path=None, public_key=None, is_hidden=is_hidden
         )
     check_path(document["path"])
-    if is_ethereum_path(document["path"]):
+    path = normalize_path(document["path"])  # up to 0.15.0, it was stored as typed
+    if is_ethereum_path(path):
         return WalletAccount(
-            number=number, label=label, address=address, path=document["path"], public_key=None, is_hidden=is_hidden
+            number=number, label=label, address=address, path=path, public_key=None, is_hidden=is_hidden
         )
     public_key = bytes.fromhex(document["public_key"])
     if compute_address(public_key) != address:
         raise ValueError("the address is not the key's")
     return WalletAccount(
-        number=number, label=label, address=address, path=document["path"], public_key=public_key, is_hidden=is_hidden
+        number=number, label=label, address=address, path=path, public_key=public_key, is_hidden=is_hidden
     )
 
 

@@ -56,7 +56,7 @@ from chain.characters import is_storable
 from chain.ledger.multisig import Policy, check_policy
 from chain.units import Address
 from chain.wallet.address import decode_address
-from chain.wallet.derivation import DEFAULT_PRESET, derive_key, get_path
+from chain.wallet.derivation import DEFAULT_PRESET, derive_key, get_path, normalize_path
 from chain.wallet.mnemonic import NO_PASSPHRASE, check_phrase, to_seed
 from chain.wallet.secret import Secret
 
@@ -120,7 +120,7 @@ class Keystore:
         self._check_absent()
         vault = close_box(checked.text, passphrase, password, self.cost)
         with self._make() as database:
-            put_document(database, "vault", vault | {"preset": preset})
+            put_document(database, "vault", vault | {"preset": normalize_path(preset)})
             if name:
                 put_document(database, "about", {"name": name})
             accounts = [add_account(database, text, key.address, key) for text, key in zip(labels, keys, strict=True)]

@@ -45,7 +45,7 @@ from chain.ledger.actions import Transfer, check_memo
 from chain.ledger.parameters import LedgerParameters
 from chain.units import DAY, SECOND, TimeUs
 from chain.wallet.address import encode_address
-from chain.wallet.payment_link import is_link, parse_link
+from chain.wallet.payment_link import check_amount, is_link, parse_link
 
 MAX_WAIT_US = DAY
 """Maximum virtual time to wait for a block height."""
@@ -328,7 +328,10 @@ def _build_transfer(
         link = parse_link(to, ledger.decimals)
         recipient = link.recipient
         memo = memo or link.memo
-        units = units or link.amount
+        if amount is None:
+            units = link.amount
+        else:
+            check_amount(link, units, amount, ledger.decimals)
     else:
         recipient = find_address(to)
     if units is None:

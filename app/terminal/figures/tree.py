@@ -1,7 +1,8 @@
 """The figure ``tree`` in a terminal. A path is marked ● and its siblings ■, so that neither depends on colour."""
 
 from collections.abc import Sequence
-from itertools import pairwise
+from functools import partial
+from itertools import pairwise, takewhile
 from typing import Final
 
 from rich.cells import cell_len
@@ -58,11 +59,12 @@ def paint(sheet: Sheet, figure: TreeFigure) -> None:
     gaps = bool(figure.header) + bool(figure.tray)
     gap = int(spare >= gaps)
     margin = (spare - gap * gaps) // 2 if has_labels else 0
-    y = min(spare, margin)  # a tree that is too tall loses its top
+    stacked = min(max(0, -spare), _count_straight_links(figure.levels)) if figure.climbs else 0
+    y = min(spare + stacked, max(0, margin))  # a tree that is still too tall loses its top
     if figure.header:
         _draw_header(sheet, figure.header, y)
         y += 1 + gap
-    draw = _draw_climbing if figure.climbs else _draw_descending
+    draw = partial(_draw_climbing, stacked=stacked) if figure.climbs else _draw_descending
     y = draw(sheet, figure.levels, y, node_rows)
     if figure.tray:
         _draw_tray(sheet, figure.tray, y + gap)
@@ -115,15 +117,22 @@ def _find_middle(sheet: Sheet, node: Node) -> int:
     return int((node.start + node.end) / 2 * sheet.width)
 
 
-def _draw_climbing(sheet: Sheet, levels: Sequence[Sequence[Node]], y: int, node_rows: int) -> int:
-    """Return the row below the tree."""
-    for above, level in zip(((), *levels), levels, strict=False):
+def _count_straight_links(levels: Sequence[Sequence[Node]]) -> int:
+    """Return how many levels, from the root down, stand right above a child. They are clear without their links."""
+    spans = [{(node.start, node.end) for node in level} for level in levels]
+    return len([*takewhile(bool, (above & below for above, below in pairwise(spans)))])
+
+
+def _draw_climbing(sheet: Sheet, levels: Sequence[Sequence[Node]], y: int, node_rows: int, stacked: int) -> int:
+    """Return the row below the tree. The first ``stacked`` levels have no row of links below them."""
+    for depth, level in enumerate(levels):
+        above = levels[depth - 1] if depth > stacked else ()
         reached = {node.parent for node in level if node.link != "plain"}
         for parent in sorted(above, key=lambda node: node.id in reached):  # a wrong pick's link crosses the others
             _draw_links(sheet, parent, [node for node in level if node.parent == parent.id], y - 1)
         for node in level:
             _draw_hash(sheet, node, y, node_rows)
-        y += node_rows + 1
+        y += node_rows + (depth >= stacked)
     for node in levels[-1]:
         pen = "yours" if node.state == "yours" else "muted"
         sheet.put(_find_middle(sheet, node) - len(node.note) // 2, y - 1, node.note, pen)

@@ -21,6 +21,7 @@ from app.terminal.figures.sheet import stand_still
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.key_hints import Hint
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.plain_input import erase
 
 FRAME_S: Final = 1 / 30
 HELD_S = 0.1
@@ -291,12 +292,15 @@ class FigureView(CanvasWidget):
         scales = [control for control in self._controls.values() if isinstance(control, Drag) and _has_numbers(control)]
         scale = next((drag for drag in scales if drag.id == self.cursor or len(scales) == 1), None)
         is_digit = event.key.isascii() and event.key.isdigit()
-        if scale is None or not (is_digit or event.key == "backspace"):
+        if scale is None:
+            return False
+        rest = erase(self._digits or str(abs(_get_number(scale, scale.value))), event.key)
+        if rest is None and not is_digit:
             return False
         self.go_to(scale.id)
         self._typed_on = scale.id
-        if not is_digit:
-            self._digits = (self._digits or str(abs(_get_number(scale, scale.value))))[:-1]
+        if rest is not None:
+            self._digits = rest
         elif int(self._digits + event.key) > _find_highest(scale):  # it must be the first of another number
             self._digits = event.key
         else:
@@ -389,7 +393,7 @@ def _edit(text: str, event: events.Key) -> str | None:
     """Return a text after a key; None if the key isn't for a text."""
     if event.is_printable:
         return text + str(event.character)
-    return {"backspace": text[:-1], "ctrl+u": ""}.get(event.key)
+    return erase(text, event.key)
 
 
 def _has_numbers(scale: Drag) -> bool:

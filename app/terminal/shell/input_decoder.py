@@ -127,6 +127,8 @@ class InputDecoder:
             case [events.Key(key=name, character=character)] if name in _KEYPAD:
                 character = character or _KEYPAD[name]
                 return [events.Key(get_key_name(character), character)]
+            case [events.Key(key=name, character="\x7f")]:  # backspace with a modifier, from xterm or tmux
+                return [events.Key(name.replace("\x7f", "backspace"), None)]
             case [events.Key(is_printable=True)] if _FUNCTION_KEY.fullmatch(sequence):
                 return []  # Textual has taken the number of an unknown key for a character
         return messages

@@ -95,7 +95,9 @@ def list_available(screen: Screen[Any], selected: Entity | None = None) -> list[
     """Return the commands of the registry that apply here, then the other keys of the focused widgets."""
     bindings = find_bindings(screen)
     commands = resolve_commands(screen, COMMANDS, bindings, selected)
-    return [*commands, *_iter_own_keys(bindings, {command.key for command in commands})]
+    actions = {command.action for command in commands if not command.key}
+    own_keys = _iter_own_keys(bindings, {command.key for command in commands})
+    return [*commands, *(own for own in own_keys if own.action not in actions)]
 
 
 def resolve_commands(
@@ -164,7 +166,8 @@ def _find_working_key(spec: CommandSpec, bindings: Bindings) -> str:
 def _iter_own_keys(bindings: Bindings, taken: set[str]) -> Iterator[Available]:
     seen = set(_REGISTERED)
     for key, (node, binding) in bindings.items():
-        if binding.id and binding.id not in seen and key not in taken and key not in MOVING:
+        is_idle = isinstance(node, Screen) and binding.id in getattr(node, "idle_keys", ())
+        if binding.id and binding.id not in seen and key not in taken and key not in MOVING and not is_idle:
             seen.add(binding.id)
             yield Available(binding.id, key, binding.description, binding.tooltip, node=node, action=binding.action)
 

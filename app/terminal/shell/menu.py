@@ -38,7 +38,7 @@ NO_PASTE: Final = "Nothing was pasted, because the menu would show it. Press esc
 
 
 class MenuEntry(NamedTuple):
-    """A line of the menu: something to do, a group of further lines, or else a heading."""
+    """A line of the menu: something to do, or a group of further lines."""
 
     title: str
     help: str = ""
@@ -196,14 +196,13 @@ class MenuScreen(Modal[Act]):
         self.moved_in = None
         self.entries = self._find(text) if text else list(group.group)
         self.query_one("#box").border_title = Content(clean("Search" if text else group.title, WIDTH))
-        rows = [row for row, entry in enumerate(self.entries) if entry.act or entry.group]
+        rows = range(len(self.entries))
         is_numbered = not text and len(rows) <= len(DIGITS)
         self._rows_by_digit = dict(zip(DIGITS, rows, strict=False)) if is_numbered else {}
         digits = {row: digit for digit, row in self._rows_by_digit.items()}
         gap = "\n " if self.app.has_class("-touched") else ""
         self.options.set_options(
-            Option(_build_line(entry, digits.get(row, " ")) + gap, disabled=not (entry.act or entry.group))
-            for row, entry in enumerate(self.entries)
+            Option(_build_line(entry, digits.get(row, " ")) + gap) for row, entry in enumerate(self.entries)
         )
         self.about.remove_class("-obstacle")
         self.about.show("" if self.entries else NOTHING_FOUND)
@@ -320,6 +319,4 @@ def _build_line(entry: MenuEntry, digit: str) -> Content:
     title = clean(entry.title, WIDTH)
     if entry.obstacle:
         return Content.assemble(f" {digit}  ", (f"{title} · {clean(entry.obstacle, 2 * WIDTH)}", "dim"))
-    if entry.act or entry.group:
-        return Content.assemble((f" {digit}  ", "bold"), f"{title} ▸" if entry.group else title)
-    return Content.styled(title, "bold $primary")
+    return Content.assemble((f" {digit}  ", "bold"), f"{title} ▸" if entry.group else title)

@@ -19,7 +19,7 @@ from app.base.journey_models import Caption, RailStop
 from app.base.models import ChainPicture, Explanation
 from app.run.faults.healing import can_heal, heal
 from app.run.faults.liveness import get_interval_us
-from app.run.payments.transaction_view import Submission, TransactionViews, find_submission
+from app.run.payments.transaction_view import Submission, TransactionView, TransactionViews, find_submission
 from app.run.reasons import Outage
 from app.run.session import Session
 from app.terminal.shell.keys_in_force import find_target
@@ -27,9 +27,11 @@ from app.terminal.shell.panels import Pace
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.network.network import GLOW_S
 from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.pay import replace_sent
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.journey import CaptionCard, StageRail
+from app.terminal.widgets.keys import bind
 from app.terminal.widgets.network_map import NetworkMap
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.workers import start_worker
@@ -39,6 +41,7 @@ from app.timeline.follow.pacing import Pacer, is_shared
 from app.timeline.follow.pictures import build_chain, build_heading, build_map, build_stops
 from app.timeline.follow.skipping import can_skip, iter_skip
 from app.views.network.map import NetworkPresenter
+from app.views.wallet.payments import explain_too_late
 from chain.errors import ChainroomError
 from chain.units import NEVER, SECOND, Hash, TimeUs
 
@@ -50,6 +53,11 @@ WORDS_EVERY: Final = 2
 """Frames between updates of the caption and the blocks, which need the mempool.
 
 They also follow the map's legend at once, because the caption counts the same nodes."""
+REPLACING: Final = [
+    bind(spec.key, spec.action, spec.id.replace("wallet.", "follow."), spec.title)
+    for spec in map(get_command, ("wallet.speed-up", "wallet.cancel"))
+]
+"""The wallet's keys for a payment that waits."""
 
 
 class FollowPage(RunScreen):
@@ -57,6 +65,7 @@ class FollowPage(RunScreen):
 
     app: WalletProgram
     AUTO_FOCUS = "StageRail"
+    BINDINGS = [*REPLACING]
     SCOPED_CSS = False  # the rules match size classes of the screen
     DEFAULT_CSS = """
     FollowPage StageRail { height: 4; }
@@ -211,8 +220,8 @@ class FollowPage(RunScreen):
         if journey.dead_end or journey.stage is Stage.FINAL:
             return f"Press {_name_key('go.back')} to go back."
         if self._offers_healing():
-            return f"Press {_name_key('thing.open')} to heal the network."
-        ways = (self._describe_going_on(session, journey), self._describe_speeding_up(session))
+            return f"Press {_name_key('thing.open')} to heal the network. {self._describe_replacing(journey)}".rstrip()
+        ways = (self._describe_going_on(session, journey), self._describe_replacing(journey))
         return " ".join(filter(None, ways))
 
     def _describe_going_on(self, session: Session, journey: Journey) -> str:
@@ -226,18 +235,38 @@ class FollowPage(RunScreen):
             return f"Press {_name_key('do.mine')} to mine a block."
         return ""
 
-    def _describe_speeding_up(self, session: Session) -> str:
-        """Return the way to Speed up, if the selected account's payment still waits in the present."""
-        account = self.app.account
-        if account is None or account.is_watch_only or account.address != self.traveller.signed.sender:
+    def _describe_replacing(self, journey: Journey) -> str:
+        """Return the keys that replace the user's payment, or that it only waits in the moment on screen."""
+        view = self._find_own_present()
+        if view is not None and view.is_waiting:
+            return f"Press {_name_key('wallet.speed-up')} to speed it up, or {_name_key('wallet.cancel')} to cancel it."
+        if view is None or not journey.view.is_waiting or self.app.run_shown.is_live:
             return ""
-        if session.replay is not None or self._return_us is not None or self.app.is_for_audience:
-            return ""
-        views = TransactionViews(self.app.world, session.now_us, self.traveller.origin)
-        if not views.get(self.traveller).is_waiting:
-            return ""
-        wallet = _name_key("go.wallet")
-        return f"Speed up this payment: press {wallet}, select it, then press {_name_key('wallet.speed-up')}."
+        if view.height is None:
+            return "In the present, it no longer waits."
+        return f"In the present, it is already in block {view.height}."
+
+    def _find_own_present(self) -> TransactionView | None:
+        """Return the transaction as the wallet sees it in the present, if the user has signed it and can act there."""
+        session = self.app.run_shown
+        if session.replay is not None or self.app.is_for_audience or self._signed_us > session.now_us:
+            return None
+        account = self.app.wallets.get_account(self.traveller.signed.sender)
+        if account is None or account.is_watch_only:
+            return None
+        node = self.app.payments.find_node(session.now_us)
+        return TransactionViews(self.app.world, session.now_us, node).get(self.traveller)
+
+    def _explain_no_replacement(self) -> str:
+        view = self._find_own_present()
+        if view is None:
+            return "You can only speed up or cancel your own payments, and not in a replay."
+        return "" if view.is_waiting else explain_too_late(view) or "This payment isn't waiting for a block."
+
+    @property
+    def idle_keys(self) -> list[str | None]:
+        """The keys that the menu must not offer."""
+        return [binding.id for binding in REPLACING] if self._explain_no_replacement() else []
 
     def _offers_healing(self) -> bool:
         """Return whether an outage holds the transaction up, and the user can end it."""
@@ -270,6 +299,18 @@ class FollowPage(RunScreen):
             return
         self.begin(rival)
         self.app.show()
+
+    def action_replace(self, is_cancel: bool) -> None:
+        """Return to the present, and review the payment's replacement on the Wallet screen."""
+        app = self.app
+        if obstacle := self._explain_no_replacement():
+            app.show_notice(obstacle)
+            return
+        self._return_us = None
+        self._pacer.release()
+        app.run_shown.go_live()
+        app.action_go("wallet")
+        app.start(replace_sent, app, self.traveller.signed, is_cancel)
 
     @on(StageRail.Turned)
     def on_turned(self, message: StageRail.Turned) -> None:
@@ -349,10 +390,15 @@ def accompany_replay(app: WalletProgram, payment: Hash | None) -> None:
 
 
 def follow_signed(app: WalletProgram, transaction: Hash) -> bool:
-    """Follow what the user has just signed, unless a lesson or a class is going on. Return whether the page opens."""
+    """Follow the first payment since the start, and the tour's, but none in a lesson or a class.
+
+    Return whether the page opens.
+    """
     session = app.run_shown
-    if session.is_lesson or is_shared(session):
+    is_wanted = app.is_paying_for_tour or not app.has_shown_journey
+    if not is_wanted or session.is_lesson or is_shared(session):
         return False
+    app.has_shown_journey = True
     follow_transaction(app, transaction)
     return True
 

@@ -73,6 +73,11 @@ class TourGuide:
     def is_on(self) -> bool:
         return self._app.settings["tour"] == "on"
 
+    @property
+    def awaits_payment(self) -> bool:
+        """Whether the next payment is the tour's, be it from its own review or from the wallet's form."""
+        return self._step in (Step.PAY, Step.PAY_AGAIN) or (self._is_busy and self._step in PAYING)
+
     def begin(self) -> None:
         """Begin the tour with its first step."""
         self._remember("tour", "on")

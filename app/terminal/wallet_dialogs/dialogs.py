@@ -258,7 +258,7 @@ def _describe_draft(app: WalletProgram, draft: Draft, preview: Preview, outlook:
     node = name_simulated(app.payments.world, draft.node)
     rows: list[Row] = [
         ("from", [(clean(draft.account.label, 40), "strong"), (f"  {sender}", "muted")]),
-        *build_review(app, draft.transaction, draft.choice.after_trial(preview.gas_used, draft.account.authority).fee),
+        *build_review(app, draft.transaction, draft.choice.after_trial(preview.gas_used, draft.account.authority)),
         ("through", [(node, "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
     ]
     if app.wallets.is_one_of_several:

@@ -6,7 +6,8 @@ functions handle batches, scheduled payments, replacements and multisig payments
 
 import asyncio
 import re
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from contextlib import contextmanager
 from functools import partial
 from typing import Final
 
@@ -53,7 +54,7 @@ from app.views.wallet.scheduled_payments import Scheduled
 from chain.errors import ChainroomError, InvalidTransaction, describe_error
 from chain.ledger.actions import Transfer
 from chain.ledger.multisig import Policy
-from chain.ledger.transaction import SignedTransaction
+from chain.ledger.transaction import SignedTransaction, Transaction
 
 WATCH_SPEED: Final = 2.0
 """Virtual seconds per second while the user's payment is pending in a lesson."""
@@ -83,13 +84,15 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
     if draft.transaction.gas_limit > QUICK_GAS:
         preview = await run_in_turns(partial(app.contract_lookup.preview, draft.account.address, draft.transaction))
     dialog = ReviewDialog(app, app.payments.renew(draft), title, note, preview)
-    answer = await app.push_screen_wait(dialog)
-    if answer is True and app.wallets.get_account(draft.account.address) is None:
-        raise ChainroomError("Nothing was sent, because another program has replaced or deleted the account.")
-    if answer is True and app.wallets.is_locked:  # it has locked itself during the review
-        answer = await app.push_screen_wait(UnlockDialog(app.wallets, "Unlock the wallet to sign."))
+    with _pause_to_replace(app, draft.transaction):
+        answer = await app.push_screen_wait(dialog)
+        if answer is True and app.wallets.get_account(draft.account.address) is None:
+            raise ChainroomError("Nothing was sent, because another program has replaced or deleted the account.")
+        if answer is True and app.wallets.is_locked:  # it has locked itself during the review
+            answer = await app.push_screen_wait(UnlockDialog(app.wallets, "Unlock the wallet to sign."))
+        if answer == "restore":
+            await restore_wallet(app, app.wallets.summary)
     if answer == "restore":
-        await restore_wallet(app, app.wallets.summary)
         account = app.wallets.get_account(draft.account.address)
         if account is None or account.is_watch_only:
             raise ChainroomError(
@@ -107,19 +110,33 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
     return True
 
 
+@contextmanager
+def _pause_to_replace(app: WalletProgram, transaction: Transaction) -> Iterator[None]:
+    """Keep a payment waiting while the user reads about its replacement. A class does not wait for the reader."""
+    session = app.run_shown
+    is_held = session.is_playing and not app.world.tables.owners and bool(app.payments.list_replaced(transaction))
+    if is_held:
+        session.is_playing = False
+    try:
+        yield
+    finally:
+        session.is_playing |= is_held
+
+
 def submit(app: WalletProgram, signed: SignedTransaction) -> bool:
-    """Submit a signed transaction, and follow it if it is a single payment.
+    """Submit a signed transaction. A new single payment may open its journey.
 
     Return whether the node accepted it. Raises CommandRefused.
     """
     refusal = None
+    is_new = not app.payments.list_replaced(signed.transaction)
     try:
         app.payments.submit(signed)
     except InvalidTransaction as error:
         refusal = error
     app.payments.confirmed = signed.id
     is_payment = isinstance(signed.transaction.action, Transfer)  # batches, calls and votes have their own pages
-    if is_payment and find_page("timeline.follow:follow_signed")(app, signed.id):
+    if is_payment and is_new and find_page("timeline.follow:follow_signed")(app, signed.id):
         return refusal is None
     if refusal is not None:
         app.show_notice(
@@ -172,13 +189,19 @@ async def replace_payment(app: WalletProgram, payment: Payment | None, is_cancel
     elif is_cancel:
         other = describe_other(payment, get_holders(app, app.payments.world))
         title = f"{title}: {format_change(payment, app.ledger, 4)} {clean(other, 24)}"
-    session = app.payments.session
-    was_playing = app.payments.session.is_playing
-    session.is_playing = was_playing and bool(app.payments.world.tables.owners)  # a class does not wait for the reader
-    try:
-        await review_and_send(app, draft, _REPLACING[is_cancel].format(nonce=draft.transaction.nonce), title)
-    finally:
-        session.is_playing = was_playing
+    await review_and_send(app, draft, _REPLACING[is_cancel].format(nonce=draft.transaction.nonce), title)
+
+
+async def replace_sent(app: WalletProgram, signed: SignedTransaction, is_cancel: bool) -> None:
+    """Select a transaction and its account on the Wallet screen, and replace it."""
+    addresses = [account.address for account in app.wallets.accounts]
+    if signed.sender in addresses:
+        app.wallets.chosen = addresses.index(signed.sender)
+    app.payments.confirmed = signed.id
+    app.show()
+    rows = app.payments.compute_account(signed.sender).list_history()
+    payment = next((row for row in rows if isinstance(row, Payment) and row.id == signed.id), None)
+    await replace_payment(app, payment, is_cancel)
 
 
 # Batches and scheduled payments ---------------------------------------------------------------------------------------
@@ -382,7 +405,8 @@ async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, pro
             _keep(app, proposal)
         can_sign = bool(app.wallets.get_missing_signers(proposal))
         dialog = ProposalDialog(app, proposal, _name_signers(app, proposal.policy), can_sign, problem)
-        choice = await app.push_screen_wait(dialog)
+        with _pause_to_replace(app, proposal.transaction):
+            choice = await app.push_screen_wait(dialog)
         problem = ""
         try:
             if choice is None:

@@ -45,6 +45,8 @@ class WalletProgram(Program):
     """Whether the program opens and stores the user's throwaway accounts."""
     arrival: Arrival | None = None
     """None unless the moment on screen has a bookmark."""
+    has_shown_journey = False
+    """Whether a payment has opened its journey by itself since the program started."""
     _payments: Payments | None = None
     _first_selected: tuple[str, Address | None] | None = None
     """The id of a recording's future, and the account that was selected when it was opened."""
@@ -75,6 +77,11 @@ class WalletProgram(Program):
         return Wallets(
             self.keystore, lambda text: self.show_notice(text, "error"), settings=self.settings, throwaway_file=file
         )
+
+    @property
+    def is_paying_for_tour(self) -> bool:
+        """Whether a payment that is signed now is one of the tour's."""
+        return False
 
     @property
     def lesson_account(self) -> WalletAccount | None:

@@ -39,6 +39,7 @@ from chain.wallet.mnemonic import (
     UnknownWord,
     WrongChecksum,
     check_phrase,
+    complete_spelling,
     find_nearest_words,
     name_language,
     split_words,
@@ -164,9 +165,14 @@ class PhraseFields(Vertical):
 
     def _complete(self, word: Input) -> None:
         found = find_completions(word.value, self.language)
-        if len(found) == 1:
+        whole = found[0] if len(found) == 1 else self._spell(word.value)
+        if whole in found:
             with word.prevent(Input.Changed):
-                word.value = found[0]
+                word.value = whole
+
+    def _spell(self, typed: str) -> str:
+        """Return a word as the check of the phrase reads it."""
+        return unify(complete_spelling(unify(typed), self.language))
 
     def _mark(self, *, is_changed: bool = True) -> None:
         """Mark known and unknown words, report the first unknown one, and update the suggestions.
@@ -181,7 +187,7 @@ class PhraseFields(Vertical):
             cell = field.parent
             assert cell is not None
             found = find_completions(word, self.language)
-            is_right = word in found
+            is_right = self._spell(word) in found
             is_wrong = bool(word) and not (found if field.has_focus else is_right)
             cell.set_class(is_right, "-right")
             cell.set_class(is_wrong, "-wrong")

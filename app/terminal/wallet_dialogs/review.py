@@ -6,6 +6,7 @@ Contract calls are decoded from the bytes to be signed, not from the input.
 from collections.abc import Sequence
 from typing import Final
 
+from msgspec.structs import replace
 from rich.cells import cell_len
 from rich.console import Console
 from rich.text import Text
@@ -17,6 +18,7 @@ from app.base.text import clean
 from app.run.address_holders import Holders, has_ethereum_addresses
 from app.run.blocks.movements import read_transfer
 from app.run.payments.action_words import describe_action
+from app.run.payments.fee_estimates import FeeChoice
 from app.run.payments.signing_warnings import Preview
 from app.run.payments.tokens import Token
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -26,6 +28,7 @@ from app.terminal.widgets.canvas import Canvas
 from app.terminal.widgets.selectable_text import TextCanvas
 from chain.ledger.actions import Call, Create, Transfer
 from chain.ledger.multisig import get_address
+from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import Transaction
 from chain.units import Address
 from chain.wallet.address import encode_ethereum_address
@@ -68,8 +71,8 @@ class ReviewLines(TextCanvas):
         return self._lines_by_width[width]
 
 
-def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | None = None) -> list[Row]:
-    """Return rows for recipients and amounts, or the contract call, and the fee."""
+def build_review(app: WalletProgram, transaction: Transaction, choice: FeeChoice | None = None) -> list[Row]:
+    """Return rows for recipients and amounts, or the contract call, and the fee, below the one that it replaces."""
     holders = get_holders(app, app.payments.world)
     action = transaction.action
     ledger = holders.ledger
@@ -109,19 +112,41 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
     elif not payments:
         phrase = describe_action(action, holders)
         rows += _build_row("does", f"{phrase.verb} {phrase.object}", "strong") + _build_row("", phrase.note)
-    highest = format_coins(transaction.gas_limit * transaction.max_fee_per_gas, ledger, 9)
-    fee: list[Span] = [(f"at most {highest}", "text")]
-    if usual_fee is not None:
-        fee = [(f"about {format_coins(usual_fee, ledger, 9)}", "text"), (f", at most {highest}", "muted")]
-    if not payments:
-        fee.append((f"  {format_count(transaction.gas_limit)} gas", "muted"))
+    fees: list[Row] = [("fee", _describe_fee(transaction, choice, ledger))]
+    if replaced := app.payments.list_replaced(transaction):
+        old_choice = choice and _reprice(choice, replaced[0], is_same_action=replaced[0].action == action)
+        old_fee: list[Span] = [(text, "muted") for text, _ in _describe_fee(replaced[0], old_choice, ledger)]
+        fees = [("old fee", old_fee), ("new fee", _describe_fee(transaction, choice, ledger))]
     return [
         *_build_cancelled(app.payments.list_cancelled(transaction), holders),
         *rows,
         (amount_label, [(amount, "strong"), ("  in total" if is_many else "", "muted")]),
-        ("fee", fee),
+        *fees,
         ("nonce", [(str(transaction.nonce), "text"), ("  your payment's serial number, not a miner's nonce", "muted")]),
     ]
+
+
+def _describe_fee(transaction: Transaction, choice: FeeChoice | None, ledger: LedgerParameters) -> list[Span]:
+    highest = format_coins(transaction.gas_limit * transaction.max_fee_per_gas, ledger, 9)
+    fee: list[Span] = [(f"at most {highest}", "text")]
+    if choice is not None:
+        fee = [(f"about {format_coins(choice.fee, ledger, 9)}", "text"), (f", at most {highest}", "muted")]
+    if not transaction.action.get_payments():
+        fee.append((f"  {format_count(transaction.gas_limit)} gas", "muted"))
+    return fee
+
+
+def _reprice(choice: FeeChoice, old: Transaction, *, is_same_action: bool) -> FeeChoice | None:
+    """Return what a replaced transaction offers in the same block; None if it runs code that has not been tried."""
+    if not (is_same_action or old.action.get_payments()):
+        return None
+    return replace(
+        choice,
+        gas_limit=old.gas_limit,
+        tip_per_gas=old.max_tip_per_gas,
+        max_fee_per_gas=old.max_fee_per_gas,
+        gas_used=choice.gas_used if is_same_action else None,
+    )
 
 
 def explain_review() -> Explanation:

@@ -46,7 +46,7 @@ from chain.errors import ChainroomError
 from chain.ledger.actions import Action, Batch, Transfer, check_memo
 from chain.units import COIN_SYMBOL, Address
 from chain.wallet.address import decode_address
-from chain.wallet.payment_link import is_link, parse_link
+from chain.wallet.payment_link import PaymentLink, check_amount, is_link, parse_link
 
 COINS_HINT: Final = "coins, or max"
 NOT_POSITIVE: Final = "Enter an amount greater than zero."
@@ -144,6 +144,8 @@ class SendForm(Vertical):
     _coin_fees: tuple[FeeChoice, ...] = ()
     outlook = Outlook()
     sender_address: Address | None = None
+    _filled_amount = ""
+    """The amount that a link or a suggestion has filled in. Unlike a typed one, it gives way to a link's."""
     several = ""
     """A list of payments that has not been sent yet."""
     hindrance = ""
@@ -339,6 +341,8 @@ class SendForm(Vertical):
             self.app.wallets.check_public(self.memo)
             if not self.amount_field.value.strip():
                 return None, ""
+            if is_link(to):
+                self._check_amount(parse_link(to, self.app.ledger.decimals))
             number, holding = read_unit(self.amount_field.value, self.holdings)
             if holding is None:
                 return self._read_coins(recipient, name, number)
@@ -348,6 +352,14 @@ class SendForm(Vertical):
             return None, f"✖ This account has no {error.unit} to pay with.{way}"
         except ChainroomError as error:
             return None, f"✖ {explain_mistake(error, 24)}"
+
+    def _check_amount(self, link: PaymentLink) -> None:
+        """Raise ChainroomError if a link asks for another amount than the form has."""
+        typed = self.amount_field.value
+        units = None
+        with suppress(ChainroomError):  # a token, max or a slip
+            units = read_amount(typed, self.app.ledger)
+        check_amount(link, units, typed, self.app.ledger.decimals)
 
     def _read_tokens(self, recipient: Address, name: str, number: str, holding: Holding) -> PaymentRequest:
         """Return a payment of tokens. Raises ChainroomError if it would fail, since that would still cost its fee."""
@@ -393,6 +405,7 @@ class SendForm(Vertical):
     def fill(self, name: str = "", amount: str = "", memo: str = "") -> None:
         self.to_field.value = name
         self.amount_field.value = amount
+        self._filled_amount = amount
         self.memo_field.value = memo
         self.refresh_lines()
 
@@ -402,14 +415,18 @@ class SendForm(Vertical):
         self._take_link(event.text)
 
     def _take_link(self, text: str) -> bool:
-        """Fill the form from a link. An invalid link stays in the field, where its error is shown."""
+        """Fill the form from a link. One that is invalid, or against the typed amount, stays in the field."""
+        typed = "" if self.amount_field.value == self._filled_amount else self.amount_field.value.strip()
         try:
             link = parse_link(text, self.app.ledger.decimals)
+            if typed:
+                self._check_amount(link)
         except ChainroomError:
             self.to_field.value = text.strip()
             return False
         amount = "" if link.amount is None else format_amount(link.amount, self.app.ledger).replace(" ", "")
         self.fill(write_address(link.recipient, self.app.ledger), amount, link.memo)
+        self.amount_field.value = amount or typed
         if link.label:
             self.app.show_notice(
                 f"The link gives the recipient's name as '{clean(link.label, 40)}'. This name is not verified."
@@ -468,6 +485,8 @@ class SendForm(Vertical):
         if self.hindrance:
             self.app.notify(self.hindrance, markup=False)
             return
+        if is_link(self.to_field.value):  # it may agree with the amount by now
+            self._take_link(self.to_field.value)
         request, problem = self.read()
         if request is not None:
             self.post_message(self.Reviewed(request))

@@ -11,7 +11,7 @@ from textual.widgets.option_list import Option
 from app.base.search import Terms, search
 from app.base.text import clean
 from app.terminal.widgets.internals import SelectCurrent, SelectOverlay
-from app.terminal.widgets.plain_input import FOCUSED_FIELD
+from app.terminal.widgets.plain_input import FOCUSED_FIELD, erase
 
 NOTHING_FOUND: Final = "Nothing found. Try another word."
 
@@ -61,8 +61,8 @@ class FilteringList(OptionList):
         """Take what is typed. Escape first drops the filter."""
         if event.is_printable:
             self.filter(f"{self.typed}{event.character}".lstrip())
-        elif event.key == "backspace" and self.typed:
-            self.filter(self.typed[:-1])
+        elif self.typed and (rest := erase(self.typed, event.key)) is not None:
+            self.filter(rest)
         elif event.key == "escape" and self.typed:
             self._show_all()
         else:

@@ -1,5 +1,6 @@
 """Widgets that show the journey of a transaction: a rail of stages and a caption."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -11,7 +12,7 @@ from app.base.journey_models import Caption, Gauge, Heading, RailStop
 from app.base.text import clean, clip, cut, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.description import fit_sentences
-from app.terminal.widgets.keys import bind
+from app.terminal.widgets.keys import bind, find_offer
 from app.terminal.widgets.selectable_text import TextCanvas
 
 # The rail ------------------------------------------------------------------------------------------------------------
@@ -142,9 +143,18 @@ class CaptionCard(TextCanvas):
         if lesson:
             y = _put_lines(canvas, y + (gap if gauges else 0), lesson, "muted")
         if prompt:
+            self._link_keys(canvas, y + gap, prompt)
             y = _put_lines(canvas, y + gap, prompt, "key")
         for row in range(min(y, canvas.height)):
             canvas.put(0, row, "▎", caption.tone)
+
+    def _link_keys(self, canvas: Canvas, top: int, lines: Sequence[str]) -> None:
+        """Let a click on the prompt press the key that it names there."""
+        start = 0
+        for y, line in enumerate(lines, top):
+            for x in range(len(line)):
+                canvas.paint(self.margin + x, y, 1, None, find_offer(self.prompt, start + x))
+            start += len(line) + 1
 
     def _draw_gauge(self, canvas: Canvas, y: int, gauge: Gauge, label_cells: int) -> None:
         canvas.put(2, y, gauge.label, "muted")

@@ -6,6 +6,7 @@ a signature over it stays one, and draw a replacement character in its place.
 Source: "Trojan Source" (CVE-2021-42574).
 """
 
+import re
 import unicodedata
 from collections.abc import Callable
 from typing import Any, Final
@@ -24,6 +25,11 @@ FOCUSED_FIELD: Final = "background: $primary 25% !important;"
 """The style of the field with the focus. It wins over the background that a screen gives to its fields."""
 SELECT_ALL: Final = Binding("ctrl+a", "select_all", "Select the text", show=False)
 """As in browsers and editors. Terminals go to the beginning, which the home key does, too."""
+LETTER_KEYS: Final = ("backspace", "shift+backspace")
+WORD_KEYS: Final = ("ctrl+w", "ctrl+backspace", "alt+backspace")
+"""The keys that delete a letter, and a word, before the cursor. Textual's differ (Textualize/textual#6612)."""
+DELETE_LETTER: Final = Binding(",".join(LETTER_KEYS), "delete_left", "Delete the previous letter", show=False)
+_WORD_START: Final = re.compile(r"(?<=\W)\w")
 _DANGEROUS: Final = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 _LINE_BREAKS: Final = "\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"
 """Those of ``str.splitlines``."""
@@ -44,10 +50,24 @@ def make_strip_visible(strip: Strip) -> Strip:
     return Strip([Segment(make_visible(segment.text), segment.style, segment.control) for segment in strip])
 
 
+def erase(text: str, key: str) -> str | None:
+    """Return what a key leaves of a text, as at the end of a field; None if the key deletes nothing."""
+    if key in LETTER_KEYS:
+        return text[:-1]
+    if key in WORD_KEYS:
+        return text[: max((word.start() for word in _WORD_START.finditer(text)), default=0)]
+    return "" if key == "ctrl+u" else None
+
+
 class PlainInput(Input):
     """A line to type or paste into."""
 
-    BINDINGS = [SELECT_ALL, Binding("alt+delete", "delete_right_word", "Delete the next word", show=False)]
+    BINDINGS = [
+        SELECT_ALL,
+        DELETE_LETTER,
+        Binding(",".join(WORD_KEYS), "delete_left_word", "Delete the previous word", show=False),
+        Binding("alt+delete", "delete_right_word", "Delete the next word", show=False),
+    ]
     DEFAULT_CSS = f"""
     PlainInput > .input--placeholder {{ text-style: italic; }}
     PlainInput.-too-long {{ color: $error; }}
@@ -154,7 +174,7 @@ class PlainInput(Input):
 class PlainArea(TextArea):
     """Several lines to type or paste into."""
 
-    BINDINGS = [SELECT_ALL]
+    BINDINGS = [SELECT_ALL, DELETE_LETTER]
     DEFAULT_CSS = """
     PlainArea { border: tall $line; padding: 0 1; background: $panel; }
     PlainArea:focus { border: tall $primary; }

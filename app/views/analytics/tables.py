@@ -44,6 +44,8 @@ COLUMNS: Final = (
     Column("unit", 12, kind="quantity"),
     Column("trend", TREND_CELLS),
 )
+NARROW_COLUMNS: Final = (COLUMNS[0], Column("now", 16, "right", kind="quantity"))
+"""On a phone, the names need the unit's column, so a value has its unit beside it."""
 _TERM: Final = r"(?:^|(?<=[(/·+−] )|(?<=\())({})(?=$|\)| [/·+−])"  # matches complete terms only
 
 
@@ -57,7 +59,7 @@ GRADE_GROUP: Final = MetricGroup("grades")
 Item = MetricGroup | str
 
 
-def build_table(readings: Readings, unfolded: Collection[MetricGroup]) -> Table[Item]:
+def build_table(readings: Readings, unfolded: Collection[MetricGroup], *, is_narrow: bool = False) -> Table[Item]:
     """Return the groups: one row for each closed one, and for an open one also those of its metrics with a value."""
     groups = {GRADE_GROUP: list(readings.grades)}
     for name, metric in readings.analysis.metrics.items():
@@ -66,18 +68,21 @@ def build_table(readings: Readings, unfolded: Collection[MetricGroup]) -> Table[
             names.append(name)
     items = [item for group, names in groups.items() for item in (group, *(names if group in unfolded else ()))]
 
+    build_values = partial(_build_value_with_unit if is_narrow else _build_values, readings)
+
     def build_row(item: Item) -> tuple[Cell | str, ...]:
         if not isinstance(item, MetricGroup):
-            return f"  {item.replace('_', ' ')}", *_build_values(readings, item)
+            return f"  {item.replace('_', ' ')}", *build_values(item)
         if item in unfolded:
             count = plural(len(groups[item]), "grade" if item == GRADE_GROUP else "metric")
-            return Cell(f"▼ {item.name}", "accent"), "", Cell(count, "muted")
+            heading = Cell(f"▼ {item.name}", "accent")
+            return (heading, Cell(count, "muted")) if is_narrow else (heading, "", Cell(count, "muted"))
         name = find_shown(readings, item)
-        return Cell(f"▸ {item.name:{NAME_CELLS}} {name.replace('_', ' ')}", "accent"), *_build_values(readings, name)
+        return Cell(f"▸ {item.name:{NAME_CELLS}} {name.replace('_', ' ')}", "accent"), *build_values(name)
 
     return Table(
         title="Metrics",
-        columns=COLUMNS,
+        columns=NARROW_COLUMNS if is_narrow else COLUMNS,
         items=items,
         build_row=build_row,
         explain=lambda item: explain(readings, find_shown(readings, item)),
@@ -94,6 +99,11 @@ def _build_values(readings: Readings, name: str) -> tuple[Cell | str, ...]:
     if isinstance(value, str):
         return (Cell(NO_VALUE, "muted"),)
     return format_value(value), readings.analysis.metrics[name].unit, Cell(trend, "muted")
+
+
+def _build_value_with_unit(readings: Readings, name: str) -> tuple[Cell | str, ...]:
+    cells = [Cell(cell) if isinstance(cell, str) else cell for cell in _build_values(readings, name)[:2]]
+    return (cells[0]._replace(text=" ".join(cell.text for cell in cells).rstrip()),)
 
 
 def find_shown(readings: Readings, item: Item) -> str:

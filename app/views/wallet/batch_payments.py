@@ -33,6 +33,7 @@ from chain.ledger.fees import compute_intrinsic_gas
 from chain.ledger.multisig import Policy
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN_SYMBOL, Address
+from chain.wallet.payment_link import check_amount, is_link, parse_link
 from chain.wording import end_sentence
 
 FindAddress = Callable[[str], Address]
@@ -272,6 +273,9 @@ class _Reader:
                 f"1.25, or use an English heading, such as: {_HEADING}."
             )
         transfer = Transfer(self._find_address(recipient), read_amount(amount, self._ledger), memo)
+        if is_link(recipient):
+            decimals = self._ledger.decimals
+            check_amount(parse_link(recipient, decimals), transfer.amount, amount, decimals)
         transfer.check(self._ledger)
         return transfer
 

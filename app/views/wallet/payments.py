@@ -96,11 +96,14 @@ class Payments:
 
     @property
     def node(self) -> NodeId:
-        """The wallet's node: the one passed to the constructor, or the first one online."""
+        """The wallet's node at the cursor."""
+        return self.find_node(self.session.cursor_us)
+
+    def find_node(self, at_us: TimeUs) -> NodeId:
+        """Return the node passed to the constructor, or the first one that is online at a moment."""
         if self._node is not None:
             return self._node
         world = self.world
-        at_us = self.session.cursor_us
         running = (node for node in range(world.node_count) if world.network.links.is_online(node, at_us))
         return NodeId(next(running, 0))
 
@@ -289,12 +292,15 @@ class Payments:
         """Return the pending payments that a transaction would cancel; none unless it is a cancellation."""
         if not _is_cancellation(transaction):
             return ()
-        for payment in self.compute_account(get_address(transaction.authority)).payments:
-            old = payment.view.signed.transaction
-            is_replaced = payment.is_outgoing and payment.view.is_waiting and old.nonce == transaction.nonce
-            if is_replaced and not _is_cancellation(old):
-                return old.action.get_payments()
-        return ()
+        paying = (old for old in self.list_replaced(transaction) if not _is_cancellation(old))
+        return next((old.action.get_payments() for old in paying), ())
+
+    def list_replaced(self, transaction: Transaction) -> list[Transaction]:
+        """Return the sender's other waiting transactions with the same nonce, the newest first."""
+        payments = self.compute_account(get_address(transaction.authority)).payments
+        waiting = (payment.view for payment in payments if payment.is_outgoing and payment.view.is_waiting)
+        sent = (view.signed.transaction for view in waiting)
+        return [old for old in sent if old.nonce == transaction.nonce and old != transaction]
 
     def _compute_available(self, address: Address, nonce: int) -> int:
         """Return the coins that an account's pending transactions leave for the one with a nonce."""

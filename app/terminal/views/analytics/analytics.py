@@ -22,6 +22,7 @@ from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.analytics.table_export import ask_to_save_table
 from app.terminal.views.analytics.widgets import (
+    NARROW_CELLS,
     BlockInclusion,
     GradeTiles,
     HistoryChart,
@@ -56,6 +57,8 @@ from chain.units import MINUTE
 STRIP_BLOCKS: Final = 100
 OVERVIEW_ROWS: Final = 24
 """Lower windows have no room for the table below the tiles and the strip."""
+STACKED_TILES_ROWS: Final = 28
+"""The rows below the verdict from which a narrow window has room for two rows of large tiles."""
 REST_S: Final = 0.4
 """Pause between two readings of the present while the run is playing."""
 PLAYING_SLICE_S: Final = 0.01
@@ -81,6 +84,8 @@ class AnalyticsView(Panels, View):
     .-short AnalyticsView.-detailed GradeTiles, .-short AnalyticsView.-detailed InclusionStrip { display: none; }
     AnalyticsView GradeTiles { height: 8; }
     .-short AnalyticsView GradeTiles { height: 6; }
+    .-tall AnalyticsView.-phone VerdictPanel { max-height: 50%; }
+    .-tall AnalyticsView.-phone.-roomy GradeTiles { height: 14; }
     AnalyticsView InclusionStrip {
         height: 4; border: round $line; border-title-color: $primary; border-subtitle-color: $muted;
     }
@@ -129,6 +134,13 @@ class AnalyticsView(Panels, View):
         super().fold()
         is_crowded_out = self._table.has_focus and self.screen.size.height < OVERVIEW_ROWS
         self.set_class(bool(self._unfolded) or not self._table.display or is_crowded_out, "-detailed")
+        self.set_class(self._is_narrow, "-phone")
+        verdict_rows = self.query_one(VerdictPanel).outer_size.height
+        self.set_class(self.size.height - verdict_rows >= STACKED_TILES_ROWS, "-roomy")
+
+    @property
+    def _is_narrow(self) -> bool:
+        return self.screen.size.width < NARROW_CELLS
 
     def show(self, session: Session) -> None:
         """Continue the analysis for a fraction of the frame, and show new results."""
@@ -140,7 +152,7 @@ class AnalyticsView(Panels, View):
         if simulation is not None:
             self._read(simulation, may_lag=session.may_lag)
         readings = self._readings
-        if readings.samples is not self._shown:
+        if self.is_new("narrow", self._is_narrow) or readings.samples is not self._shown:
             self._shown = readings.samples
             self._show_table()
             if readings.now:
@@ -182,7 +194,7 @@ class AnalyticsView(Panels, View):
         self.query_one(InclusionStrip).show(blocks, overdue)
 
     def _show_table(self) -> None:
-        self._table.show_table(build_table(self._readings, self._unfolded))
+        self._table.show_table(build_table(self._readings, self._unfolded, is_narrow=self._is_narrow))
         self.show_curve()
         self.fold()
 

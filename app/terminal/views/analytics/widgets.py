@@ -1,10 +1,12 @@
 """The pictures of Analytics: the verdict, the tiles of the grades, the strip of blocks and the charts."""
 
 from dataclasses import dataclass
+from math import ceil
 from typing import Final, NamedTuple
 
 from textual.content import Content
-from textual.geometry import Size
+from textual.events import Resize
+from textual.geometry import Region, Size
 from textual.message import Message
 from textual.reactive import reactive
 from textual.widgets import Static
@@ -42,8 +44,12 @@ LETTERS: Final = {
     "–": ("     ", " ▄▄▄ ", "     "),
 }
 MAX_TILES: Final = 4
+NARROW_CELLS: Final = 80
+"""A narrower window, such as a phone's, has two tiles in a row."""
+LETTER_ROWS: Final = 3
 BLOCK_CELLS: Final = 3
 STRIP_TITLE: Final = "Share of expected payments included in each recent block"
+NARROW_STRIP_TITLE: Final = "Expected payments included in each block"
 
 
 class MomentNote(Static):
@@ -93,10 +99,17 @@ class VerdictPanel(CanvasWidget, can_focus=True):
         lines = []
         for index, finding in enumerate(self.findings):
             mark = "▸ " if finding.blocks else "  "
-            limit = 1 if index and self.screen.has_class("-short") else 3
+            is_short = self.screen.has_class("-short")
+            limit = 1 if index and is_short else 3
+            is_whole = self.screen.size.width < NARROW_CELLS and not is_short
             text = clean(finding.sentence, 400)
             wrapped = wrap(
-                text, max(20, width - 2), initial_indent=mark, subsequent_indent="  ", max_lines=limit, placeholder=" …"
+                text,
+                max(20, width - 2),
+                initial_indent=mark,
+                subsequent_indent="  ",
+                max_lines=None if is_whole else limit,
+                placeholder=" …",
             )
             lines += [(index, line) for line in wrapped]
         return lines
@@ -149,42 +162,57 @@ class GradeTiles(CanvasWidget):
         grades = list(self.readings.grades.values())[:MAX_TILES]
         if not self.readings.now["height"]:
             canvas.put(2, canvas.height // 2, "Grades appear after the first block.", "muted")
+        rows = 2 if canvas.width < NARROW_CELLS and len(grades) > 2 else 1
+        columns = ceil(len(grades) / rows)
+        height = canvas.height // rows
         for index, grade in enumerate(grades):
-            left = index * canvas.width // len(grades)
-            right = (index + 1) * canvas.width // len(grades)
-            _draw_tile(canvas, self.readings, grade, left=left, width=right - left)
+            row, column = divmod(index, columns)
+            left = column * canvas.width // columns
+            right = (column + 1) * canvas.width // columns
+            _draw_tile(canvas, self.readings, grade, Region(left, row * height, right - left, height))
 
     def choose(self, entity: str) -> bool:
         return self.post_message(self.GradeChosen(entity))
 
 
-def _draw_tile(canvas: Canvas, readings: Readings, grade: Grade, *, left: int, width: int) -> None:
+def _draw_tile(canvas: Canvas, readings: Readings, grade: Grade, area: Region) -> None:
+    """Draw a grade. A tile that is too low for the large letter has the grade in its title."""
+    left, top, width, height = area
     tone = get_tone(grade)
     inner = width - 2
-    canvas.put(left, 0, f"╭{set_in(clip(grade.name, inner - 2), inner, '─')}╮", tone)
-    for y in range(1, canvas.height - 1):
+    is_large = height > LETTER_ROWS + 2
+    title = grade.name if is_large else f"{grade.name} {get_mark(grade)} {grade.points}"
+    canvas.put(left, top, f"╭{set_in(clip(title, inner - 2), inner, '─')}╮", tone)
+    for y in range(top + 1, area.bottom - 1):
         canvas.put(left, y, f"│{' ' * inner}│", tone)
-    canvas.put(left, canvas.height - 1, f"╰{set_in(grade.note, inner, '─') if grade.note else '─' * inner}╯", tone)
-    for y, row in enumerate(LETTERS[get_mark(grade)], 1):
-        canvas.put(left + 2, y, row, tone)
-    beside = left + 9
-    room = width - 11
-    label = f"{grade.points} of 100" if grade.note == QUIET else f"{grade.letter} {grade.points}"
-    canvas.put(beside, 1, label if len(label) <= room else str(grade.points), "strong")
-    canvas.put(beside, 2, "■" * room, "unfilled")
-    canvas.put(beside, 2, "■" * round(grade.points * room / 100), tone)
-    canvas.put(beside, 3, draw_trend(readings, grade.name, room), "muted")
+    canvas.put(left, area.bottom - 1, f"╰{set_in(grade.note, inner, '─') if grade.note else '─' * inner}╯", tone)
+    if is_large:
+        _draw_score(canvas, readings, grade, area)
     news = readings.troubles.get(grade.name, grade)
-    for y, line in enumerate(_wrap_weakest(readings, news, width=inner - 2, rows=canvas.height - 5), 4):
+    words_y = top + 1 + (LETTER_ROWS if is_large else 0)
+    for y, line in enumerate(_wrap_weakest(readings, news, width=inner - 2, rows=area.bottom - 1 - words_y), words_y):
         canvas.put(left + 2, y, line, "muted" if grade.letter == "A" else "text")
-    for y in range(canvas.height):
+    for y in range(top, area.bottom):
         canvas.paint(left, y, width, None, grade.name)
+
+
+def _draw_score(canvas: Canvas, readings: Readings, grade: Grade, area: Region) -> None:
+    tone = get_tone(grade)
+    for y, row in enumerate(LETTERS[get_mark(grade)], area.y + 1):
+        canvas.put(area.x + 2, y, row, tone)
+    beside = area.x + 9
+    room = area.width - 11
+    label = f"{grade.points} of 100" if grade.note == QUIET else f"{grade.letter} {grade.points}"
+    canvas.put(beside, area.y + 1, label if len(label) <= room else str(grade.points), "strong")
+    canvas.put(beside, area.y + 2, "■" * room, "unfilled")
+    canvas.put(beside, area.y + 2, "■" * round(grade.points * room / 100), tone)
+    canvas.put(beside, area.y + 3, draw_trend(readings, grade.name, room), "muted")
 
 
 def _wrap_weakest(readings: Readings, grade: Grade, *, width: int, rows: int) -> list[str]:
     """Return the weakest part as a clause if that fits, otherwise in brief."""
     if not grade.weakest:
-        return [cut("no weaknesses", width)]
+        return [cut("no weaknesses", width)][:rows]
     lines = wrap(describe_weakest(readings, grade), width)
     if len(lines) <= rows:
         return lines
@@ -203,12 +231,14 @@ class BlockInclusion(NamedTuple):
     expected: int
 
 
-LEVELS: Final[tuple[tuple[float, str, Tone, str], ...]] = (
-    (0.9, "█", "good", "90 % or more"),
-    (0.5, "▄", "warning", "half or more"),
-    (0.0, "▁", "bad", "less"),
+LEVELS: Final[tuple[tuple[float, str, Tone], ...]] = (
+    (0.9, "█", "good"),
+    (0.5, "▄", "warning"),
+    (0.0, "▁", "bad"),
 )
-"""The least share of its expected payments that a block included, and its glyph, tone and legend."""
+"""The least share of its expected payments that a block included, and its glyph and tone."""
+LEGEND: Final = ("90 % or more", "half or more", "less", "none expected", "no block")
+NARROW_LEGEND: Final = ("90 %+", "half+", "less", "none due", "no block")
 
 
 class InclusionStrip(CanvasWidget, can_focus=True):
@@ -251,7 +281,7 @@ class InclusionStrip(CanvasWidget, can_focus=True):
         return self.blocks[-max(1, room - gaps) :], gaps
 
     def _show_selection(self) -> None:
-        title = STRIP_TITLE
+        title = NARROW_STRIP_TITLE if self.screen.size.width < NARROW_CELLS else STRIP_TITLE
         if self.has_focus and (selected := self.selected):
             expected = plural(selected.expected, "expected payment")
             title = f"Block {selected.block.height} included {selected.included} of {expected}"
@@ -264,11 +294,14 @@ class InclusionStrip(CanvasWidget, can_focus=True):
         super().watch_has_focus(has_focus)
         self._show_selection()
 
-    def on_mount(self) -> None:
-        self.border_title = Content(STRIP_TITLE)
+    def on_resize(self, _: Resize) -> None:
+        """Word the title and the legend so that they fit."""
+        self._show_selection()
         colours = {"good": "$success", "warning": "$warning", "bad": "$error"}
-        legend = [Content.assemble((glyph, colours[tone]), f" {text}") for _, glyph, tone, text in LEVELS]
-        self.border_subtitle = Content("  ").join([*legend, Content("░ none expected"), Content(f"{ATTACK} no block")])
+        words = NARROW_LEGEND if self.screen.size.width < NARROW_CELLS else LEGEND
+        signs = [*(Content.styled(glyph, colours[tone]) for _, glyph, tone in LEVELS), Content("░"), Content(ATTACK)]
+        legend = (Content.assemble(sign, f" {text}") for sign, text in zip(signs, words, strict=True))
+        self.border_subtitle = Content("  ").join(legend)
 
     def draw(self, canvas: Canvas) -> None:
         shown, gaps = self._fit(canvas.width)
@@ -303,7 +336,7 @@ def _draw_block(canvas: Canvas, inclusion: BlockInclusion, x: int) -> None:
     tone: Tone = "muted"
     if inclusion.expected:
         share = inclusion.included / inclusion.expected
-        glyph, tone = next((glyph, tone) for least, glyph, tone, _ in LEVELS if share >= least)
+        glyph, tone = next((glyph, tone) for least, glyph, tone in LEVELS if share >= least)
     for y in range(canvas.height):
         cell = glyph
         if inclusion.expected:  # the glyph of the legend, stretched over all rows

@@ -74,7 +74,7 @@ class ChainView(Panels, View):
     ChainView #chain-block { height: 1fr; }
     ChainView #chain-content { width: 47%; max-width: 84; }
     ChainView #chain-strip.panel { height: 11; }
-    ChainView MerkleTree.panel { height: 11; max-height: 60%; }
+    ChainView MerkleTree.panel { height: 11; max-height: 45%; }
     .-wide ChainView #chain-strip.panel { height: 14; max-height: 40%; }
     ChainView.-folded #chain-content { width: 1fr; max-width: 100%; }
     ChainView.-folded #chain-strip.panel { height: 9; }

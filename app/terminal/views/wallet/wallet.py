@@ -15,7 +15,7 @@ from textual.containers import Grid, Horizontal, Vertical
 from textual.geometry import Size
 from textual.widgets import Button, Static
 
-from app.base.commands import WALLET_GROUP, name_key
+from app.base.commands import WALLET_GROUP, get_command, name_key
 from app.base.entities import Entity
 from app.base.models import Cell, Explanation, Tone
 from app.base.storage.accounts import WalletAccount
@@ -98,6 +98,7 @@ class WalletView(Panels, View):
     BINDINGS = [
         *get_bindings("wallet"),
         bind("e", f"app.menu(None, {WALLET_GROUP!r})", "wallet.menu", "Menu of the wallet"),
+        bind("j", get_command("thing.follow").action, "wallet.follow", "Follow the payment"),
         bind(HEAL_KEY, "heal", "send.heal", "Heal the network"),
     ]
     BESIDE = (0, 2)
@@ -407,9 +408,12 @@ class WalletView(Panels, View):
         self.form.show(account, view.balance, holdings, self._fees, hindrance)
 
     def _show_replacing(self) -> None:
-        can_replace = not (explain_no_paying(self.app) or explain_no_replacement(self.get_payment()))
-        if self.is_new("buttons", can_replace) and not self.app.is_for_audience:
-            keys = (("u speed up", "u"), ("x cancel", "x")) if can_replace else ()
+        payment = self.get_payment()
+        can_replace = not (explain_no_paying(self.app) or explain_no_replacement(payment))
+        can_follow = payment is not None and payment.is_outgoing
+        if self.is_new("buttons", (can_replace, can_follow)) and not self.app.is_for_audience:
+            keys = [("u speed up", "u"), ("x cancel", "x")] if can_replace else []
+            keys += [("j follow it", "j")] if can_follow else []
             self.history.border_subtitle = build_key_links((f" {text} ", key) for text, key in keys)
 
     # Accounts and names ----------------------------------------------------------------------------------------------

@@ -4,6 +4,7 @@ import { isClipboardKey } from "./clipboard.js";
 
 const SPARE = " ".repeat(8); // phones don't report a backspace in an empty field
 const BACKSPACE = "\x7f";
+const DELETE_WORD = "\x17";
 const COMPOSING_KEY = 229;
 const SWIPE_PX = 24; // for two lines
 const WHEEL_UP = 64;
@@ -40,6 +41,11 @@ export function takeText(terminal, type) {
     const isChange = event.type === "keydown" && event.keyCode === COMPOSING_KEY; // the text says which
     isKey = event.type === "keypress"; // the terminal sends it
     if (event.type === "keyup" && event.keyCode !== COMPOSING_KEY) renew();
+    if (event.type === "keydown" && event.key === "Backspace" && event.ctrlKey && !isChange) {
+      event.preventDefault();
+      type(DELETE_WORD); // the terminal would send the code of a plain backspace
+      return false;
+    }
     return !isChange && !isClipboardKey(terminal, event);
   });
   field.addEventListener("paste", (event) => {

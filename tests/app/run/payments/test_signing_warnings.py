@@ -15,7 +15,6 @@ from app.run.payments.signing_warnings import Acquaintances, find_warnings
 from app.run.payments.token_approvals import Approval
 from app.run.payments.tokens import list_tokens
 from app.terminal.shell.dialogs import ChoiceDialog
-from app.terminal.views.wallet.menu import MENU
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from app.terminal.wallet_dialogs.pay import review_and_send
 from app.views.wallet.preview import preview_in_wallet
@@ -26,6 +25,7 @@ from chain.units import COIN, Address
 from chain.wallet.address import encode_address, shorten_address
 from tests.helpers.runs import begin
 from tests.helpers.wallet_player import Player, play_with_coins
+from tests.helpers.wallet_steps import MENU
 
 APPROVALS = next(entry.key for entry in MENU if entry.title == "Approvals")
 SHOP, TWIN = (Signer(seed=number.to_bytes(32)).address for number in LOOK_ALIKES.values())

@@ -25,7 +25,6 @@ from app.terminal.shell.forms import SecretInput
 from app.terminal.shell.menu import MenuScreen
 from app.terminal.timeline import futures
 from app.terminal.views.network.permissions import AccessPage
-from app.terminal.views.wallet.menu import MENU
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import decode_transaction
@@ -34,6 +33,7 @@ from chain.units import COIN, Address
 from chain.wallet.secret import Secret
 from tests.helpers.quiet_pilot import paint, wait_for_posted, wait_until
 from tests.helpers.wallet_player import PASSWORD, Player, play_with_coins
+from tests.helpers.wallet_steps import MENU
 
 # raised by Textual if a page closes while a selection changes
 pytestmark = pytest.mark.filterwarnings("ignore:coroutine 'Screen._watch_selections' was never awaited")

@@ -18,7 +18,6 @@ from app.terminal.shell.dialogs import ChoiceDialog, TextDialog
 from app.terminal.shell.forms import Dialog
 from app.terminal.shell.menu import MenuScreen
 from app.terminal.views.wallet.accounts import ReceiveDialog
-from app.terminal.views.wallet.menu import MENU
 from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog, UnlockDialog
 from app.terminal.wallet_dialogs.manage import RevealDialog, SheetDialog
@@ -32,7 +31,7 @@ from chain.wallet.address import decode_address, encode_address
 from chain.wallet.secret import Secret
 from tests.helpers.quiet_pilot import in_menu
 from tests.helpers.wallet_player import PASSWORD, PHRASE, play, play_with_coins
-from tests.helpers.wallet_steps import OTHER_PHRASE, choose, fill, write
+from tests.helpers.wallet_steps import MENU, OTHER_PHRASE, choose, fill, write
 
 SIZES = [(80, 24), (120, 36)]
 SMALL, LARGE = (SIZES, SIZES) if os.environ.get("CHAINROOM_FULL") else (SIZES[:1], SIZES[1:])
