@@ -41,8 +41,8 @@ On a Russian, Ukrainian, Greek, Hebrew, Arabic or Korean keyboard, press the key
 
 ## Typing
 
-In every field, search and editor, `ctrl+w`, `ctrl+backspace` and `alt+backspace` delete the word before the cursor. In a
-password, they delete everything before it, since a password shows no words. `shift+backspace` deletes a letter. Some
+In every field, search and editor, `ctrl+w`, `ctrl+backspace` and `alt+backspace` delete the word before the cursor. In
+a password, they delete everything before it, since a password shows no words. `shift+backspace` deletes a letter. Some
 terminals send `ctrl+backspace` as a plain `backspace`.
 
 ## Copying and pasting

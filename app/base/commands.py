@@ -247,10 +247,11 @@ MENU_MINING: Final = ("mining.start", "mining.stop")
 """They are listed with the wallet's entries, and first where mining is watched."""
 
 MENU_PAYMENTS: Final = ("do.send", "thing.follow", "thing.undo")
-"""They are listed first among the wallet's entries."""
+"""They are listed first among the wallet's entries for paying."""
 
 MENU_URGENT: Final = (
-    "go.answer", *MENU_MINING, "wallet.speed-up", "wallet.cancel", "thing.follow", "thing.undo", "thing.open",
+    "go.answer", *MENU_MINING, "wallet.speed-up", "wallet.cancel", "follow.speed-up", "follow.cancel",
+    "thing.follow", "thing.undo", "thing.open",
 )  # fmt: skip
 """What the menu begins with, as far as it applies to the selected item. The page's own commands follow."""
 

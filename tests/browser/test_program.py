@@ -183,7 +183,9 @@ async def test_a_desktop_visitor_explores_pays_and_joins_a_class(
     # The first payment needs no wallet. Reloading the page continues the run.
     await page.locator("[href$='view=pay']").click()
     await see(page, "Throwaway", "spendable 100")
-    await press(page, "F1")
+    await press(page, "End", "Space", "o", "o", "p", "s")
+    await see(page, "Mei oops")
+    await press(page, "Control+Backspace", "Shift+Backspace", "F1")
     await see(page, "Help")
     await press(page, "Escape", "Tab", "Enter")  # the next key follows at once
     await sign(page)

@@ -45,6 +45,8 @@ _UNFINISHED_LETTER: Final = re.compile(rb"\x1b?(?:[\xc2-\xdf]|[\xe0-\xef][\x80-\
 _KEY: Final = re.compile(rb"\x1b?(?:[\xc2-\xf4][\x80-\xbf]{1,3}|[^\x1b])|\x1b")
 """An escape before a character stands for alt."""
 _FUNCTION_KEY: Final = re.compile(r"\x1b\[\d+(?:;\d+)?[~A-Z]")
+_XTERM_BACKSPACE: Final = re.compile(r"\x1b\[27;(?P<modifiers>\d+);127~")
+"""Backspace with modifiers from xterm or tmux. Textual only knows kitty's code for it."""
 _MOUSE_REPORT: Final = re.compile(r"\x1b\[<(?P<code>[0-9]+);")
 _SIDE_BUTTONS: Final = 128
 """The bit of Back, Forward and further buttons, which Textual would take for the first three."""
@@ -116,6 +118,8 @@ class InputDecoder:
             return []
         if mouse_event := self._mouse_parser.parse_mouse_code(sequence):
             return [mouse_event]
+        if backspace := _XTERM_BACKSPACE.fullmatch(sequence):
+            sequence = f"\x1b[127;{backspace['modifiers']}u"
         parser = XTermParser()  # a new one, since an unknown sequence stays in it
         try:
             messages = list(parser.feed(sequence))
@@ -127,8 +131,6 @@ class InputDecoder:
             case [events.Key(key=name, character=character)] if name in _KEYPAD:
                 character = character or _KEYPAD[name]
                 return [events.Key(get_key_name(character), character)]
-            case [events.Key(key=name, character="\x7f")]:  # backspace with a modifier, from xterm or tmux
-                return [events.Key(name.replace("\x7f", "backspace"), None)]
             case [events.Key(is_printable=True)] if _FUNCTION_KEY.fullmatch(sequence):
                 return []  # Textual has taken the number of an unknown key for a character
         return messages

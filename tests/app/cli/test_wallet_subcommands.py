@@ -676,3 +676,12 @@ def test_a_contract_is_paid_only_by_its_whole_name(
     for word in ("pizza", encode_address(token)[:8]):
         assert f"→ {name}" in do("history", "--run", "pizza", "--search", word)
     assert "Pizza" not in do("history", "--run", "pizza", "--json") + do("history", "--run", "pizza", "--csv", "-")
+
+
+def test_refuses_a_link_with_another_amount(do, chainroom, check_failure, run):
+    link = f"{TO}?amount=2.75"
+    options = ("--run", run, "--password-stdin")
+    check_failure(
+        chainroom("wallet", "send", link, "27.5", *options, stdin=PASSWORD), "2.75 CR, but the amount is 27.5"
+    )
+    assert json.loads(do("send", link, "2.75 CR", *options, "--json", stdin=PASSWORD))["amount"] == 2_750_000_000

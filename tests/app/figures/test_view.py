@@ -80,6 +80,7 @@ async def test_a_number_follows_arrows_and_digits(open_desk):
         for keys, tip in (("left right right", 2), ("shift+right", 102), ("8 5 1", 851), ("backspace", 85), ("0 7", 7)):
             await pilot.press(*keys.split())
             assert desk.entries["tip"] == str(tip)
+        await pilot.press("1", "ctrl+backspace", "7", "2", "shift+backspace")
         with USER_TIME.hurry():
             await pilot.press(*["right"] * (view.SLOW_REPEATS + 1), "enter")
         assert (desk.entries["tip"], desk.commits) == (str(7 + view.SLOW_REPEATS + 20), 1)
@@ -87,7 +88,7 @@ async def test_a_number_follows_arrows_and_digits(open_desk):
 
 async def test_a_text_takes_letters_digits_and_what_is_pasted(open_desk):
     async with open_desk() as (desk, pilot):
-        await pilot.press("down", "q", "1", "x", "backspace")
+        await pilot.press("down", "o", "k", "alt+backspace", "q", "1", "x", "y", "backspace", "shift+backspace")
         desk.post_message(events.Paste("[b]\x1b and more\n"))
         await pilot.pause()
         assert desk.entries == {"tip": "0", "name": "q1[b] a", "tries": "0"}

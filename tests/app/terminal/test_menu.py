@@ -68,8 +68,12 @@ async def test_files_commands_by_topic(start_still: Any) -> None:
         await pilot.press("M")
         await choose(app, pilot, "All commands")
         await choose(app, pilot, "Wallet and accounts")
-        assert {"Send coins", "Follow the payment", "Undo this payment", "Mine now"} <= set(list_titles(app))
+        await choose(app, pilot, "Receive and pay")
+        assert {"Send coins", "Follow the payment", "Undo this payment"} <= set(list_titles(app))
         await pilot.press("escape")
+        await choose(app, pilot, "Mining")
+        assert "Mine now" in list_titles(app)
+        await pilot.press("escape", "escape")
         await choose(app, pilot, "Lessons and playgrounds")
         assert {"Lessons", "Playgrounds", "Notes for the teacher"} <= set(list_titles(app))
 

@@ -235,3 +235,13 @@ def test_rejects_unknown_accounts_and_presets(account: int, preset: str) -> None
 def test_seeds_have_16_to_64_bytes(length: int) -> None:
     with pytest.raises(InvalidInput, match="seed length"):
         derive_key(Secret(bytes(length)))
+
+
+@pytest.mark.parametrize("preset", ["ethereum", "stellar", "multiversx"])
+@pytest.mark.parametrize("mark", ["h", "H"])
+def test_a_letter_hardens_a_level_as_an_apostrophe_does(preset, mark):
+    seed = Secret(bytes(64))
+    usual = derive_key(seed, get_path(3, preset))
+    other = derive_key(seed, usual.path.replace("'", mark))
+    assert (other.path, other.address) == (usual.path, usual.address)
+    assert get_path(3, PRESETS[preset].replace("'", mark)) == usual.path

@@ -16,6 +16,7 @@ from chain.wallet.mnemonic import (
     WrongWordCount,
     build_phrase,
     check_phrase,
+    complete_spelling,
     complete_word,
     contains_phrase,
     count_edits,
@@ -306,3 +307,30 @@ def test_a_long_memo_is_not_a_phrase() -> None:
     assert not contains_phrase(
         "Thank you for the lunch in the garden, it was a long evening and we should do it again soon"
     )
+
+
+def strip_marks(text):
+    return "".join(letter for letter in unicodedata.normalize("NFKD", text) if not unicodedata.combining(letter))
+
+
+@pytest.mark.parametrize("language", ["french", "spanish"])
+def test_every_word_is_known_without_its_accents_and_by_four_letters(language):
+    for word in get_word_list(language):
+        plain = strip_marks(word)
+        assert complete_spelling(plain, language) == complete_spelling(plain[:4].upper(), language) == word
+
+
+@pytest.mark.parametrize("language", ["french", "spanish"])
+@given(entropy=st.binary(min_size=16, max_size=16))
+def test_a_phrase_without_accents_has_the_same_seed(language, entropy):
+    exact = build_phrase(entropy, language).reveal()
+    plain = strip_marks(exact)
+    assert to_seed(check_phrase(plain, language)).reveal() == to_seed(check_phrase(exact, language)).reveal()
+    assert contains_phrase(plain)
+
+
+@pytest.mark.parametrize("language", ["japanese", "turkish"])
+def test_marks_that_make_another_letter_are_never_guessed(language):
+    exact = build_phrase(bytes(range(60, 92)), language).reveal()
+    with pytest.raises(UnknownWord):
+        check_phrase(strip_marks(exact))

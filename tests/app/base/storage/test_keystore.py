@@ -552,3 +552,20 @@ def test_only_a_tab_tries_a_password_doubled(keystore: Keystore, monkeypatch: py
     keystore.change_password(PASSWORD, OTHER)
     monkeypatch.setattr(encryption, "sys", sys)
     assert keystore.reveal_phrase(OTHER) == (PHRASE, PASSPHRASE)
+
+
+def test_a_path_with_letters_is_stored_with_apostrophes_and_an_older_file_still_counts_on(tmp_path, monkeypatch):
+    password = Secret("violet tractor 81")
+
+    def create(name):
+        keystore = Keystore(tmp_path / name, cost=CHEAPEST)
+        keystore.create(Secret("abandon " * 11 + "about"), password, label="Main", preset="m/44h/148h/{account}h")
+        return keystore
+
+    assert "44h/148h" not in create("wallet.json").path.read_text()
+    with monkeypatch.context() as patch:  # as 0.15.0 wrote it
+        patch.setattr("chain.wallet.derivation.normalize_path", str.strip)
+        patch.setattr("app.base.storage.keystore.normalize_path", str.strip)
+        older = create("wallet-2.json")
+    assert "44h/148h/0h" in older.path.read_text()
+    assert older.add_account(older.unlock(password), "Second").path == "m/44'/148'/1'"

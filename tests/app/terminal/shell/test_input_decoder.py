@@ -84,3 +84,8 @@ def test_keys_work_after_any_bytes():
     pieces = [*split(b"\x1b\x1b[[OMP]<;:$u~019\x00\x07\x84\xc3\xe9\xff"), b"\x1b[", b"\x1b[200~", SILENCE]
     for _ in range(200):
         assert list_keys(decode(*luck.choices(pieces, k=20), SILENCE, b"a"))[-1] == "a"
+
+
+@pytest.mark.parametrize(("modifier", "key"), [(2, "shift+backspace"), (3, "alt+backspace"), (5, "ctrl+backspace")])
+def test_backspace_with_a_modifier_is_read_in_the_code_of_xterm(modifier, key):
+    assert list_keys(decode(b"\x1b[27;%d;127~" % modifier)) == [key]

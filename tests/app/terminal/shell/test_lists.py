@@ -26,7 +26,7 @@ async def test_the_selected_line_is_shown_in_full_and_searchable(start_still: An
         await pilot.press(*"yz qq")
         assert "Nothing found" in app.get_text()
         assert "[/b] zebra." not in app.get_text()
-        await pilot.press(*["backspace"] * 6, "a")
+        await pilot.press("ctrl+backspace", "backspace", "shift+backspace", *["backspace"] * 2, "a")
         assert "[/b] zebra." in app.get_text()
         await pilot.press("enter")
         assert answers == ["k40"]

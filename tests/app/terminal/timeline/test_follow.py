@@ -197,18 +197,3 @@ async def test_skipping_is_not_offered_in_an_outage_or_a_class(home: Path, is_cl
         before_us = player.session.now_us
         await player.press("right")
         assert player.session.now_us == before_us
-
-
-async def test_the_way_to_speed_up_works_and_is_named_only_while_the_payment_waits(home: Path) -> None:
-    async with play_with_coins(home) as player:
-        await player.pay("Omar", "5")
-        await player.press("enter")
-        await player.advance(1)
-        await player.see("Speed up this payment")
-        await player.press("3", "u")
-        await player.see("Speed up by replacing")
-        await player.press("enter")
-        page = await player.expect(FollowPage)
-        await player.advance_until(lambda: page.journey is not None and page.journey.block is not None)
-        await player.press("left")
-        assert "Speed up" not in player.text

@@ -51,6 +51,19 @@ async def pay_and_cut(player):
     await player.see("The network is split.")
 
 
+async def test_both_payments_open_their_journeys_even_after_an_earlier_one(begun):
+    async with play(begun, SIZE, VIEWS) as player:
+        player.app.has_shown_journey = True
+        await pay_and_cut(player)
+        await player.pay("Mei", "5")
+        await player.press("enter")
+        await player.expect(FollowPage)
+        await player.press("3")
+        await player.pay("Kenji", "1")
+        await player.press("enter")
+        await player.home_again()
+
+
 async def test_three_presses_pay_from_a_key_that_is_shown_being_made(home):
     async with play(home, SIZE, VIEWS) as player:
         await player.see("Welcome to chainroom", *(f"n{node:02d}" for node in range(12)))

@@ -111,3 +111,24 @@ async def test_editing_keys_can_be_undone_and_redone_while_the_scrollbar_comes_a
         assert area.text == "first"
         await press("ctrl+y", times=40)
         assert area.text == "a"
+
+
+@pytest.mark.parametrize("kind", [PlainInput, PlainArea, SourceArea])
+@pytest.mark.parametrize(
+    ("key", "rest"),
+    [("shift+backspace", "rent fo june"), ("ctrl+backspace", "rent  june"), ("alt+backspace", "rent  june")],
+)
+async def test_backspace_with_a_modifier_deletes_before_the_cursor(stage, kind, key, rest):
+    field = kind()
+    async with stage(field).run_test() as pilot:
+        await pilot.press(*"rent for june", *["left"] * 5, key)
+        assert (field.value if kind is PlainInput else field.text) == rest
+
+
+async def test_deleting_a_word_of_a_password_shows_no_words(stage):
+    field = PlainInput(password=True)
+    async with stage(field).run_test() as pilot:
+        await pilot.press(*"two words", "shift+backspace")
+        assert field.value == "two word"
+        await pilot.press("ctrl+backspace")
+        assert not field.value

@@ -8,6 +8,7 @@ from app.base.formatting import format_value
 from app.timeline.locations import Location
 from app.views.analytics.tables import HEADLINE_METRICS
 from chain.analytics.analysis import find_metrics
+from chain.simulation.commands import Partition
 from tests.helpers.wallet_player import Player, play
 
 
@@ -67,3 +68,17 @@ async def test_the_chart_the_explanation_and_a_caption_follow_a_closed_group(tmp
             await player.see(f"━━ {label}", "▸ service")
         await player.press("enter")
         await player.see("▼ service", " metrics")
+
+
+@pytest.mark.parametrize(
+    ("size", "scenario"), [((60, 44), "sandbox"), ((60, 32), "classroom-pos"), ((60, 40), "classroom")]
+)
+async def test_a_phone_cuts_no_answer(tmp_path, size, scenario):
+    async with play(tmp_path, size, views=("analytics",), scenario=scenario) as player:
+        await player.press("7")
+        await read_until(player, 150)
+        await player.see("─ decentralisation", "─ use", "active addresses", "no block")
+        assert "…" not in player.text
+        player.app.submit(Partition(((0, 1, 2, 3, 4),)))
+        await read_until(player, 300)
+        assert "…" not in player.text

@@ -55,3 +55,14 @@ async def test_v_goes_through_all_panels(tmp_path, size, order):
         for panel in order:
             await player.press("v")
             assert player.app.get_view("chain").get_location().panel == panel
+
+
+async def test_the_transactions_have_more_rows_than_the_tree_which_keeps_its_root(tmp_path):
+    async with play(tmp_path, (120, 36), views=("chain",), scenario="sandbox") as player:
+        await player.advance(300)
+        await player.press("2")
+        await player.see("Transactions 11")
+        view = player.app.get_view("chain")
+        assert view._transactions.size.height > view._merkle.size.height
+        assert len(re.findall(r"^│ +\d+  \w+", player.text, re.MULTILINE)) >= 8
+        await player.see(f"●{view._merkle.levels[-1][0]}")

@@ -277,3 +277,19 @@ async def test_two_spellings_of_a_new_password_match(home: Path) -> None:
             await player.press("enter")
         await player.home_again()
         assert not player.app.wallets.is_locked
+
+
+async def test_words_without_accents_restore_the_same_account(home):
+    async with play(home) as player:
+        dialog, words = await start(player)
+        words[0].post_message(events.Paste("abaco " * 11 + "abierto"))
+        await player.until(lambda: dialog.query_one(PhraseFields).language == "spanish", "language found")
+        words[0].focus()
+        await player.press("ctrl+a", *"ano", "tab")  # other words begin with it, too
+        await player.until(lambda: words[0].value == "año")
+        assert "✖" not in player.text
+        words[0].value = "abaco"
+        await player.click("Check the words")
+        await finish(player)
+        seed = to_seed(check_phrase("ábaco " * 11 + "abierto"))
+        assert player.app.wallets.accounts[0].address == derive_key(seed).address

@@ -57,7 +57,7 @@ async def test_a_token_is_sent_and_sped_up_for_the_estimated_fee(tmp_path: Path)
         await player.see("max PZZ", "Omar +7.5 PZZ")
         await player.press("escape", "u")
         await player.see("Speed up", "2.5 PZZ")
-        estimate = re.search(r"about ([\d.]+ CR)", player.text)[1]
+        estimate = re.search(r"new fee +about ([\d.]+ CR)", player.text)[1]
         await sign(player)
         await settle(player)
         assert read_amounts(player, "Omar") == [250]
@@ -86,7 +86,7 @@ async def test_a_cancelled_payment_keeps_its_row_and_a_contract_gets_a_warning(t
         await player.pay("Omar", "2.5 PZZ")
         await sign(player)
         await player.press("x")
-        await player.sign()
+        await sign(player)
         await settle(player)
         assert re.search("✖ replaced +→ Omar +−2.5 PZZ", player.text)
         await player.pay(f"0x{player.wallet.form.holdings[0].token.address.hex()}", "1 PZZ")
