@@ -145,12 +145,15 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> bool:
             "warning",
         )
     elif not app.payments.session.is_playing:
-        app.show_notice(
-            f"The payment will wait while the run is paused. Press {describe_way(app, 'run.pause')} to continue."
-        )
+        app.input_queue.call_at_rest(partial(_announce_pause, app))  # the key depends on where the focus ends up
     elif app.payments.session.is_lesson:
         start_worker(app, partial(_watch_spread, app, signed))
     return refusal is None
+
+
+def _announce_pause(app: WalletProgram) -> None:
+    way = describe_way(app, "run.pause")
+    app.show_notice(f"The payment will wait while the run is paused. Press {way} to continue.")
 
 
 async def _watch_spread(app: WalletProgram, signed: SignedTransaction) -> None:

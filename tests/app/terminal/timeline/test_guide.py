@@ -59,6 +59,7 @@ async def test_both_payments_open_their_journeys_even_after_an_earlier_one(begun
         await player.press("enter")
         await player.expect(FollowPage)
         await player.press("3")
+        await player.advance(1)
         await player.pay("Kenji", "1")
         await player.press("enter")
         await player.home_again()

@@ -46,7 +46,7 @@ async def test_later_payments_stay_on_the_wallet_and_offer_to_follow(home, size)
             await player.pay(name, "2")
             await player.press("enter")
             await player.home_again()
-            await player.see(f"→ {name}", "j follow it")
+            await player.see(f"→ {name}", "j follow it", "Press space to continue")
             assert player.session.is_live
             await (player.click("j follow it") if is_by_mouse else player.press("j"))
             await player.expect(FollowPage)
