@@ -97,7 +97,7 @@ def check_amount(link: PaymentLink, units: int | None, typed: str, coin_decimals
             f"The link asks for {asked}, but the amount is {format_value(typed.strip())}. "
             "Make them agree, or use only the address."
         )
-        raise InvalidInput("amount", typed, f"{asked}, as in the link", sentence=sentence)
+        raise InvalidInput("amount beside a payment link", typed, f"{asked}, as in the link", sentence=sentence)
 
 
 def _read_amount(parts: dict[str, str], coin_decimals: int) -> Amount | None:
