@@ -12,7 +12,7 @@ Source: BIP-21 and BIP-321, whose ``message`` is called ``memo`` here. A plus si
 from typing import Final, NamedTuple
 from urllib.parse import quote, unquote
 
-from chain.errors import InvalidInput, format_value
+from chain.errors import ChainroomError, InvalidInput, format_value
 from chain.units import COIN_DECIMALS, COIN_SYMBOL, Address, Amount, format_amount, parse_amount
 from chain.wallet.address import decode_address, encode_address, is_address
 
@@ -88,16 +88,13 @@ def parse_link(text: str, coin_decimals: int = COIN_DECIMALS) -> PaymentLink:
 
 
 def check_amount(link: PaymentLink, units: int | None, typed: str, coin_decimals: int = COIN_DECIMALS) -> None:
-    """Raise InvalidInput if a link asks for another amount than the ``typed`` one, whose units are None unless it is a
-    number of coins.
-    """
+    """Raise ChainroomError if a link asks for another amount. ``units`` is None if ``typed`` is no number of coins."""
     if link.amount is not None and units != link.amount:
         asked = f"{format_amount(link.amount, coin_decimals=coin_decimals)} {COIN_SYMBOL}"
-        sentence = (
+        raise ChainroomError(
             f"The link asks for {asked}, but the amount is {format_value(typed.strip())}. "
             "Make them agree, or use only the address."
         )
-        raise InvalidInput("amount beside a payment link", typed, f"{asked}, as in the link", sentence=sentence)
 
 
 def _read_amount(parts: dict[str, str], coin_decimals: int) -> Amount | None:

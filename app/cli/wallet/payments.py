@@ -320,7 +320,7 @@ def _wait_for(payments: Payments, text: str) -> None:
 def _build_transfer(
     to: str | None, amount: str | None, memo: str, ledger: LedgerParameters, find_address: FindAddress
 ) -> Transfer:
-    """Return the payment to send. Raises UsageError, InvalidInput, InvalidTransaction."""
+    """Return the payment to send. Raises UsageError and ChainroomError."""
     if to is None:
         raise click.UsageError("Enter TO and AMOUNT, a payment link, or --many FILE")
     units = None if amount is None else read_amount(amount, ledger)
