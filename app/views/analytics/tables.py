@@ -44,7 +44,7 @@ COLUMNS: Final = (
     Column("unit", 12, kind="quantity"),
     Column("trend", TREND_CELLS),
 )
-NARROW_COLUMNS: Final = (COLUMNS[0], Column("now", 16, "right", kind="quantity"))
+NARROW_COLUMNS: Final = (COLUMNS[0], Column("now", 19, "right", kind="quantity"))
 """On a phone, the names need the unit's column, so a value has its unit beside it."""
 _TERM: Final = r"(?:^|(?<=[(/·+−] )|(?<=\())({})(?=$|\)| [/·+−])"  # matches complete terms only
 
@@ -78,7 +78,8 @@ def build_table(readings: Readings, unfolded: Collection[MetricGroup], *, is_nar
             heading = Cell(f"▼ {item.name}", "accent")
             return (heading, Cell(count, "muted")) if is_narrow else (heading, "", Cell(count, "muted"))
         name = find_shown(readings, item)
-        return Cell(f"▸ {item.name:{NAME_CELLS}} {name.replace('_', ' ')}", "accent"), *build_values(name)
+        group = f"{item.name}:" if is_narrow else f"{item.name:{NAME_CELLS}}"
+        return Cell(f"▸ {group} {name.replace('_', ' ')}", "accent"), *build_values(name)
 
     return Table(
         title="Metrics",

@@ -82,3 +82,13 @@ async def test_a_phone_cuts_no_answer(tmp_path, size, scenario):
         player.app.submit(Partition(((0, 1, 2, 3, 4),)))
         await read_until(player, 300)
         assert "…" not in player.text
+
+
+async def test_a_phone_cuts_no_metric_of_an_open_group(tmp_path):
+    async with play(tmp_path, (60, 200), views=("analytics",), scenario="classroom") as player:
+        await player.press("7")
+        await read_until(player, 150)
+        for name in HEADLINE_METRICS.values():
+            player.app.get_view("analytics").select(name)
+        await player.see("base fee", "CR/gas", "power nakamoto")
+        assert "…" not in player.text
