@@ -238,7 +238,7 @@ def _build_wallet_group(app: WalletProgram, entries: Entries) -> MenuEntry:
     listed[wallet.PAYING][:0] = [entries[command_id] for command_id in MENU_PAYMENTS if command_id in entries]
     listed["Mining"] = [entries[command_id] for command_id in MINING_GROUP if command_id in entries]
     groups = [_build_group(title, group) for title, group in listed.items() if group]
-    by_title = {entry.title: entry for entry in list_commands(groups)}
+    by_title = {entry.title: entry for entry in list_commands(groups) if not entry.obstacle}
     titles = wallet.FIRST_STEPS if app.account is None else wallet.FREQUENT
     return _build_group(WALLET_GROUP, [*(by_title[title] for title in titles if title in by_title), *groups])
 
@@ -248,11 +248,12 @@ def _iter_wallet_entries(app: WalletProgram, group: str) -> Iterator[MenuEntry]:
         return
     is_blocked = app.account is None and group not in wallet.WITHOUT_ACCOUNT
     for choice in wallet.GROUPS[group]:
+        obstacle = app.find_obstacle(app.screen, wallet.LIKE_COMMANDS.get(choice.title, ""), None)
         yield MenuEntry(
             choice.title,
             choice.note and to_sentence(choice.note),
             partial(app.run_in_wallet, choice.key),
-            obstacle=NO_ACCOUNT if is_blocked else "",
+            obstacle=obstacle or (NO_ACCOUNT if is_blocked else ""),
             words=choice.more,
         )
 

@@ -136,6 +136,13 @@ GROUPS: Final[dict[str, tuple[Choice, ...]]] = {
         ),
     ),
 }
+LIKE_COMMANDS: Final = {
+    "Request a payment": "wallet.qr",
+    "Pay several at once": "wallet.many",
+    "Pay later": "wallet.many",
+    "Get coins": "wallet.faucet",
+}
+"""Entries that can't be done whenever these commands can't, as in a replay."""
 WITHOUT_ACCOUNT: Final = ("Messages", "Wallets", "Safety")
 """The groups that also work without an account."""
 FREQUENT: Final = ("Send coins", "Follow the payment", "Request a payment", "Add a contact", "Get coins", "New account")

@@ -68,6 +68,11 @@ async def test_the_author_and_a_student_see_a_finished_slide(tmp_path, monkeypat
         await open_replay(player, "lecture")
         await go_to_wallet_slide(player)
         await check_finished(player)
+        await player.press("e")
+        await player.see("Receive and pay")
+        assert not re.search(COMPLAINTS, player.text), player.text
+        await player.press(*"pay later")
+        await player.see("Pay later · This is a replay.")
         document = player.app.saves.read("lecture")
 
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path / "student"))
