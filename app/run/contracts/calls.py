@@ -15,7 +15,7 @@ from app.run.contracts.call_units import CallUnits
 from app.run.contracts.contracts import ContractLibrary, get_deployed
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.failures import describe_failure, explain_failure, explain_refusal
-from app.run.contracts.notation import adapt_holders, counts_coins
+from app.run.contracts.notation import adapt_holders, counts_coins, is_amount
 from app.run.contracts.quantities import find_counted
 from app.run.contracts.shortfall_words import advise_on_shortfall, explain_shortfall
 from app.run.contracts.shortfalls import find_shortfall
@@ -40,8 +40,6 @@ from chain.units import Address, Hash, NodeId, TimeUs
 
 READ_GAS: Final = 30_000_000
 """Gas limit of a read-only call, which is free because it is never sent."""
-_AMOUNTS: Final = ("amount", "value", "wad", "supply")
-"""Parameter names that contracts use for amounts of coins or tokens."""
 
 
 class _Unselected(Function):
@@ -105,11 +103,6 @@ def name_code(action: Create | Call, world: World, at_us: TimeUs, library: Contr
         return artifact.name if artifact else ""
     contract = get_deployed(world, action.contract, at_us, library, holders)
     return contract.name if contract and contract.artifact else ""
-
-
-def is_amount(parameter: Parameter) -> bool:
-    """Return whether a parameter's name says that it is an amount."""
-    return str(parameter.type) == "uint256" and parameter.name.strip("_") in _AMOUNTS
 
 
 class CallRow(NamedTuple):

@@ -24,13 +24,12 @@ from app.run.cache import per_world
 from app.run.contracts.arranged import find_arranged
 from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.factories import FactoryWatch
-from app.run.contracts.notation import adapt_holders
+from app.run.contracts.notation import AmountWriter, adapt_holders, find_amount_writer, is_amount
 from app.run.contracts.own_contracts import read_own
 from app.run.contracts.values import format_value, write_value
-from app.run.payments.tokens import get_token
+from app.run.payments.tokens import Token, get_token
 from chain.consensus.block_tree import BlockRecord
-from chain.contracts.abi import SELECTOR_BYTES, Abi
-from chain.contracts.abi_types import AbiType
+from chain.contracts.abi import SELECTOR_BYTES, Abi, Parameter
 from chain.contracts.artifact import Artifact, find_artifact, read_artifact
 from chain.contracts.evm.message import Log
 from chain.contracts.library import get_codes, iter_matching, iter_names, load_artifact, read_source
@@ -214,6 +213,7 @@ class Deployed(NamedTuple):
     code: bytes
     interactions: tuple[Interaction, ...]
     """On the canonical branch until then, oldest first."""
+    token: Token | None = None
 
     @property
     def abi(self) -> Abi:
@@ -253,7 +253,7 @@ def get_deployed(
         name = known.name
     elif token:
         name = f"{token.name or token.symbol} ({name})"
-    return Deployed(address, name, artifact, code, interactions)
+    return Deployed(address, name, artifact, code, interactions, token)
 
 
 def get_interactions(world: World, address: Address, at_us: TimeUs) -> tuple[Interaction, ...]:
@@ -349,7 +349,10 @@ def describe_call(interaction: Interaction, contract: Deployed, holders: Holders
     if isinstance(action, Create):
         text = "created"
     elif action.recipient == contract.address:
-        text = describe_data(interaction.signed.transaction.data, contract.abi, holders)
+        write_amount = find_amount_writer(contract.token, contract.artifact, holders)
+        text = describe_data(interaction.signed.transaction.data, contract.abi, holders, write_amount)
+        if action.amount and action.data:
+            text += f" with {format_coins(action.amount, holders.ledger)}"
     elif action.recipient:
         text = f"within a call to {holders.describe(action.recipient)}"
     else:
@@ -362,7 +365,7 @@ def describe_call(interaction: Interaction, contract: Deployed, holders: Holders
     return text
 
 
-def describe_data(data: bytes, abi: Abi, holders: Holders) -> str:
+def describe_data(data: bytes, abi: Abi, holders: Holders, write_amount: AmountWriter | None = None) -> str:
     """Decode call data to a function name and arguments."""
     function = abi.find_function(data)
     if function is None and data and holders.is_in_full:
@@ -373,8 +376,8 @@ def describe_data(data: bytes, abi: Abi, holders: Holders) -> str:
         values = function.decode_call(data)
     except InvalidEncoding:
         return f"{function.name}(?)"
-    kinds = (parameter.type for parameter in function.inputs)
-    shown = (write_value(kind, value, holders) for kind, value in zip(kinds, values, strict=True))
+    pairs = zip(function.inputs, values, strict=True)
+    shown = (_show(parameter, value, holders, write_amount) for parameter, value in pairs)
     return f"{function.name}({', '.join(shown)})"
 
 
@@ -382,9 +385,10 @@ def build_event_table(contract: Deployed, holders: Holders) -> Table[tuple[Inter
     """Return a contract's events, newest first."""
     logs = ((interaction, log) for interaction in reversed(contract.interactions) for log in interaction.receipt.logs)
     events = list(islice((log for log in logs if log[1].address == contract.address), MAX_SHOWN))
+    write_amount = find_amount_writer(contract.token, contract.artifact, holders)
 
     def build_row(event_log: tuple[Interaction, Log]) -> tuple[Cell, ...]:
-        name, values = describe_log(event_log[1], contract.abi, holders)
+        name, values = describe_log(event_log[1], contract.abi, holders, write_amount)
         when = format_clock(event_log[0].block.block.header.time_us)
         return Cell(when, "muted"), Cell(clean(name, 30), "accent"), Cell(clean(values, 160))
 
@@ -407,18 +411,23 @@ def build_event_table(contract: Deployed, holders: Holders) -> Table[tuple[Inter
     )
 
 
-def describe_log(log: Log, abi: Abi, holders: Holders) -> tuple[str, str]:
+def describe_log(log: Log, abi: Abi, holders: Holders, write_amount: AmountWriter | None = None) -> tuple[str, str]:
     found = abi.decode_log(log)
     if found is None:
         return "unknown", f"0x{log.data[:32].hex()}"
     event, values = found
-    kinds = {parameter.name or str(index): parameter.type for index, parameter in enumerate(event.inputs)}
-    return event.name, ", ".join(f"{name} {_show(kinds.get(name), value, holders)}" for name, value in values.items())
+    parameters = {parameter.name or str(index): parameter for index, parameter in enumerate(event.inputs)}
+    shown = (f"{name} {_show(parameters.get(name), value, holders, write_amount)}" for name, value in values.items())
+    return event.name, ", ".join(shown)
 
 
-def _show(kind: AbiType | None, value: Any, holders: Holders) -> str:
+def _show(parameter: Parameter | None, value: Any, holders: Holders, write_amount: AmountWriter | None) -> str:
+    if parameter is None:
+        return str(value)
+    if write_amount is not None and is_amount(parameter):
+        return write_amount(value)
     try:
-        return str(value) if kind is None else write_value(kind, value, holders)
+        return write_value(parameter.type, value, holders)
     except TypeError, AttributeError, ValueError:  # logs hold only the hash of a long indexed value
         return f"0x{value.hex()}" if isinstance(value, bytes) else str(value)
 

@@ -82,8 +82,16 @@ def read_own(on_notice: Notice = log_notice) -> tuple[dict[str, Artifact], dict[
     return artifacts, get_document(database, "drafts") or {}
 
 
+def read_setups() -> dict[str, Any]:
+    """Return the cards' setups that are not complete. ``read_own`` has reported a damaged file."""
+    try:
+        return get_document(read_database(get_home() / FILE, CONTRACTS), "setups") or {}
+    except StorageError:
+        return {}
+
+
 def write_own(table: str, name: str, value: Mapping[str, Any] | str | None) -> None:
-    """Store an artifact, a draft or the path of a file under a name; None deletes it. Raises StorageError."""
+    """Store an artifact, a draft, a file's path or a setup under a name; None deletes it. Raises StorageError."""
     with change_database(get_home() / FILE, CONTRACTS) as database:
         known = get_document(database, table) or {}
         known.pop(name, None)

@@ -43,6 +43,10 @@ class FeeChoice(Struct, frozen=True):
         fees = self.gas_limit, self.max_fee_per_gas, self.tip_per_gas
         return Transaction(world.setup.ledger.chain_id, authority, nonce, *fees, action)
 
+    def with_limit(self, gas_limit: int) -> FeeChoice:
+        """Return the same price for another amount of gas."""
+        return replace(self, gas_limit=gas_limit, gas_used=None)
+
     def after_trial(self, gas_used: int | None, authority: bytes | Policy | None) -> FeeChoice:
         """Return this fee for code that has used so much gas in a trial, if any has run."""
         if gas_used is None:

@@ -5,7 +5,7 @@ Simulated people use chain/simulation/signer.py. Both follow the fee rule in cha
 
 from typing import Any, Final
 
-from app.run.payments.fee_estimates import compute_fees
+from app.run.payments.fee_estimates import compute_fees, compute_signature_gas
 from app.run.payments.transaction_view import TransactionViews
 from chain.contracts.evm.host import Context, Host
 from chain.ledger.actions import Action
@@ -48,6 +48,11 @@ def sign_action(
 
 SPARE_PERCENT: Final = 20
 """Margin added to gas estimates, because the state may change before the call is executed."""
+
+
+def add_spare_gas(gas: int, authority: bytes | Policy | None, world: World) -> int:
+    """Return the gas limit for a call that needs so much gas now."""
+    return min(gas + gas * SPARE_PERCENT // 100 + compute_signature_gas(authority), world.setup.ledger.gas_limit)
 
 
 def open_state(simulation: Simulation, node: NodeId, at_us: TimeUs) -> tuple[Host, Context]:

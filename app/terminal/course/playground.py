@@ -19,6 +19,7 @@ from app.course.view import RECORDED
 from app.run.lesson_records import REPLY
 from app.terminal.figures.layout import import_painter
 from app.terminal.figures.view import FigureView
+from app.terminal.shell.arrows import ARROW_BINDINGS, ArrowSteps
 from app.terminal.shell.forms import Refused
 from app.terminal.shell.program import Program
 from app.terminal.widgets.buttons import ENTER, KeyButton
@@ -32,7 +33,7 @@ PUZZLE = "puzzle"
 """Key under which the typed texts name the step that they are for."""
 
 
-class PlaygroundScreen(Selecting, Screen[None]):
+class PlaygroundScreen(ArrowSteps, Selecting, Screen[None]):
     """Small experiments: type something above, and see the result below."""
 
     DEFAULT_CSS = """
@@ -56,6 +57,7 @@ class PlaygroundScreen(Selecting, Screen[None]):
         bind("f2,ctrl+right", "turn(1)", "play.next", "The next playground", show=True),
         bind("f3,ctrl+left", "turn(-1)", "play.previous", "The previous playground"),
         bind("ctrl+g,ctrl+n", "button(0)", "play.button", "The first button", show=True),
+        *ARROW_BINDINGS,
     ]
 
     app: Program

@@ -10,7 +10,6 @@ Secrets are never shown or copied, leave their field only as ``Secret``, and are
 import unicodedata
 from collections.abc import Callable, Sequence
 from inspect import isawaitable
-from itertools import takewhile
 from typing import Any, Final
 
 from textual import events, on, work
@@ -21,7 +20,7 @@ from textual.content import Content
 from textual.geometry import Offset, Size
 from textual.layout import DockArrangeResult, WidgetPlacement
 from textual.widget import Widget
-from textual.widgets import Button, Input, Label, Select, Static, TextArea
+from textual.widgets import Button, Input, Label, Static, TextArea
 
 from app.base.commands import COMMANDS, GLOBAL, MENU, get_command, get_key
 from app.base.models import Explanation
@@ -29,11 +28,12 @@ from app.base.storage.passwords import PastedSecret
 from app.base.text import clean, list_offers
 from app.run.advice import explain_mistake
 from app.terminal.shell.accessibility import takes_letters
+from app.terminal.shell.arrows import ARROW_BINDINGS, FORWARDS, VERTICAL, is_arrow_needed
 from app.terminal.shell.presses import MOMENT_S, is_unread, read_time_s
 from app.terminal.shell.program import Program
 from app.terminal.widgets.buttons import ENTER, KeyButton
 from app.terminal.widgets.filtering_list import DropDown
-from app.terminal.widgets.internals import FocusedLast, get_border_title, get_key_bindings
+from app.terminal.widgets.internals import FocusedLast, get_border_title
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.plain_input import PlainInput
@@ -427,10 +427,7 @@ class Dialog(Modal[Any]):
         bind("ctrl+o", "app.jump", "dialog.jump", "Jump to a field or button by its letter"),
         bind(MENU_KEYS, "app.menu", "dialog.menu", "List the buttons"),
         bind("question_mark", "why", "dialog.why", "Explain this dialog"),
-        bind("up", "step('up')", "dialog.up", "Previous field or button", priority=True),
-        bind("down", "step('down')", "dialog.down", "Next field or button", priority=True),
-        bind("left", "step('left')", "dialog.left", "Previous button", priority=True),
-        bind("right", "step('right')", "dialog.right", "Next button", priority=True),
+        *ARROW_BINDINGS,
         *TAB_BINDINGS,
     ]
 
@@ -549,25 +546,13 @@ class Dialog(Modal[Any]):
 
     def action_step(self, arrow: str) -> None:
         """Move to the next or previous field or button, unless the arrow has work to do where the focus is."""
-        if self._is_arrow_needed(arrow):
+        scrolls_review = arrow in VERTICAL and self.is_question and self.form.max_scroll_y > 0
+        if scrolls_review or is_arrow_needed(self.focused, arrow, self.form):
             raise SkipAction
-        if arrow in ("down", "right"):
+        if arrow in FORWARDS:
             self.focus_next()
         else:
             self.focus_previous()
-
-    def _is_arrow_needed(self, arrow: str) -> bool:
-        focused = self.focused
-        is_vertical = arrow in ("up", "down")
-        if is_vertical and self.is_question and self.form.max_scroll_y:
-            return True  # to read all of a long review
-        if focused is None or isinstance(focused, Button | Select):
-            return False
-        if isinstance(focused, Input) and not is_vertical:
-            return bool(focused.value)
-        inside = takewhile(lambda node: node is not self.form, focused.ancestors_with_self)
-        bindings = [binding for node in inside for binding in get_key_bindings(node, arrow)]
-        return any(not binding.action.startswith("scroll_") for binding in bindings)
 
     def note_dropped(self, message: str) -> bool:
         """Say above the buttons why a key was dropped. Return whether there is such a line."""

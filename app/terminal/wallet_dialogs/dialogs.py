@@ -9,7 +9,7 @@ from textual.widgets.button import ButtonVariant
 
 from app.base.background import run_beside
 from app.base.commands import name_key
-from app.base.formatting import format_coins, insert_names, name_simulated
+from app.base.formatting import format_coins, format_count, insert_names, name_simulated
 from app.base.text import clean
 from app.run import reasons
 from app.run.address_holders import write_address
@@ -171,9 +171,10 @@ class ReviewDialog(Dialog):
         self._outage = Static(classes="lead outage", markup=False)
         self._heal = FormButton("Heal", lambda _: heal(app.run_shown), HEAL_KEY, tooltip="Heal the network")
         self._back = FormButton("Go back", lambda _: False)
+        self._more_gas = FormButton("", self._raise_limit, id="more-gas")
         options = _ask_password(app.wallets) if app.wallets.is_locked else {"last": [], "others": []}
         options["last"] = [self._refusal, self._outage, *options["last"]]  # they stay visible below a long list
-        options["others"] = [self._heal, *options["others"], self._back]
+        options["others"] = [self._heal, *options["others"], self._back, self._more_gas]
         super().__init__(Form(title, "", [self._lines, self._note], "Sign and send", why=explain_review, **options))
         self._make_room_for_lesson(app)
 
@@ -221,6 +222,7 @@ class ReviewDialog(Dialog):
         self._back.disabled = not refusal
         self._show_outage(None if refusal else self._outlook.outage)
         self._note.display = not (refusal or self._outage.display)
+        self._offer_more_gas()
         button = self.form.main
         if lateness and button.has_focus:
             self._back.focus()
@@ -231,6 +233,27 @@ class ReviewDialog(Dialog):
             button.variant = variant
             button.relabel("Send it anyway" if refusal else "Sign and send")
 
+    def _offer_more_gas(self) -> None:
+        """Offer a new limit if the call fails only for lack of gas. It takes the focus, so enter signs no failure."""
+        is_failing = any(warning.kind == "failure" for warning in self._preview.warnings)
+        raised = self.app.payments.raise_limit(self.draft) if is_failing else None
+        button = self._more_gas
+        had_focus = button.has_focus
+        is_new = raised is not None and not button.display
+        button.display = raised is not None
+        button.disabled = raised is None
+        if raised is not None:
+            button.relabel(f"Raise the gas limit to {format_count(raised.transaction.gas_limit)}")
+        if is_new and self.form.main.has_focus:
+            button.focus()
+        elif raised is None and had_focus:
+            self.form.begin()
+
+    def _raise_limit(self, _: Values) -> None:
+        self.draft = self.app.payments.raise_limit(self.draft) or self.draft
+        self._renewed_at = None
+        self._note_shown()  # the second half of a double press must not sign
+
     def _show_outage(self, outage: reasons.Outage | None) -> None:
         self._outage.display = outage is not None
         self._heal.display = outage is not None and can_heal(self.app.run_shown)
@@ -240,9 +263,9 @@ class ReviewDialog(Dialog):
 
 
 def _get_preview_basis(app: WalletProgram, draft: Draft) -> object:
-    """Return what a preview depends on: the node's head, the action, and the account's earlier transactions."""
+    """Return what a preview depends on: the node's head, the action, the account's earlier transactions, the gas."""
     head = app.payments.world.view(draft.node, app.run_shown.cursor_us).get_head()
-    return head.hash, draft.transaction.action, draft.transaction.nonce
+    return head.hash, draft.transaction.action, draft.transaction.nonce, draft.transaction.gas_limit
 
 
 def _measure_lesson_column(app: WalletProgram) -> int:

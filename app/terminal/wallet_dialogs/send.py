@@ -29,6 +29,7 @@ from app.run.faults.healing import can_heal
 from app.run.payments.fee_estimates import FeeChoice
 from app.run.payments.outlook import Outlook
 from app.run.payments.transaction_words import describe_reason
+from app.terminal.shell.arrows import ARROW_BINDINGS, ArrowSteps
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TAB_BINDINGS
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -100,7 +101,7 @@ class NameSuggester(Suggester):
         return self._complete(value)
 
 
-class SendForm(Vertical):
+class SendForm(ArrowSteps, Vertical):
     """Posts ``Reviewed`` when the user wants to review and sign."""
 
     DEFAULT_CSS = """
@@ -125,6 +126,7 @@ class SendForm(Vertical):
     BINDINGS = [
         bind("escape", "app.focus('wallet-history')", "send.leave", "Leave the form without clearing it"),
         *TAB_BINDINGS,
+        *ARROW_BINDINGS,
     ]
 
     app: WalletProgram
@@ -534,6 +536,9 @@ class SendForm(Vertical):
 
         self.app.push_screen(ChoiceDialog("Select what to send", choices), take)
 
+    def opens_list(self, field: Input) -> bool:
+        return field is self.to_field or (field is self.amount_field and bool(self.holdings))
+
     def on_key(self, event: events.Key) -> None:
         if event.key == "down" and self.to_field.has_focus:
             event.stop()
@@ -541,9 +546,6 @@ class SendForm(Vertical):
         elif event.key == "down" and self.amount_field.has_focus and self.holdings:
             event.stop()
             self.pick_unit()
-        elif event.key == "up" and not self.to_field.has_focus:
-            event.stop()
-            self.screen.focus_previous()
         elif self.fees.has_focus and (event.character or "").isalnum():  # a memo, not a command
             event.stop()
             self.memo_field.focus()

@@ -5,7 +5,6 @@ reason for a failure.
 """
 
 from collections import Counter
-from functools import partial
 from typing import Any
 
 from app.base.commands import name_key
@@ -19,8 +18,9 @@ from app.run.blocks.heads import get_canonical
 from app.run.cache import per_world
 from app.run.contracts import contracts
 from app.run.contracts.contracts import ContractLibrary, Deployed, Interaction
-from app.run.contracts.notation import adapt_holders
+from app.run.contracts.notation import AmountWriter, adapt_holders, find_amount_writer
 from app.run.contracts.storage import build_storage_table
+from app.run.payments.tokens import get_token_after
 from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log
 from chain.ledger.actions import Call, Transfer
@@ -95,6 +95,13 @@ def _find_notation(holders: Holders, library: ContractLibrary, code: bytes) -> t
     return artifact.abi if artifact is not None else contracts.NO_ABI, adapt_holders(holders, artifact)
 
 
+def _find_amount_writer(
+    world: World, interaction: Interaction, address: Address, library: ContractLibrary, holders: Holders
+) -> AmountWriter | None:
+    artifact = library.find(world.ledger.state(interaction.block.hash).get_code(address))
+    return find_amount_writer(get_token_after(world, address, interaction.block), artifact, holders)
+
+
 def build_call_fields(
     world: World, holders: Holders, interaction: Interaction, library: ContractLibrary
 ) -> list[NamedValue]:
@@ -106,7 +113,11 @@ def build_call_fields(
     if isinstance(action, Call | Transfer):
         code = world.ledger.state(interaction.block.hash).get_code(action.recipient)
         abi, holders = _find_notation(holders, library, code)
-        write = partial(contracts.describe_data, interaction.signed.transaction.data, abi)
+
+        def write(holders: Holders) -> str:
+            write_amount = _find_amount_writer(world, interaction, action.recipient, library, holders)
+            return contracts.describe_data(interaction.signed.transaction.data, abi, holders, write_amount)
+
         note = f"press {name_key('page.debug')} to debug"
         fields.append(build_phrase_field("call", "call", write, holders, "strong", note=note))
     if receipt.created is not None:
@@ -127,7 +138,8 @@ def build_event_table(world: World, holders: Holders, interaction: Interaction, 
 
     def build_row(log: Log) -> tuple[Cell, ...]:
         code = world.ledger.state(interaction.block.hash).get_code(log.address)
-        name, values = contracts.describe_log(log, *_find_notation(holders, library, code))
+        write_amount = _find_amount_writer(world, interaction, log.address, library, holders)
+        name, values = contracts.describe_log(log, *_find_notation(holders, library, code), write_amount)
         return Cell(holders.describe(log.address), "accent"), Cell(clean(name, 30)), Cell(clean(values, 160))
 
     columns = Column("contract", 12), Column("event", 14), Column("values", 24, is_flexible=True, kind="sentence")

@@ -19,14 +19,14 @@ from app.base.text import clean
 from app.run.advice import describe_barred, explain_mistake, get_advice
 from app.run.blocks.heads import get_node_head
 from app.run.blocks.movements import read_token_movement
-from app.run.payments.fee_estimates import FeeChoice, compute_fees, compute_signature_gas
+from app.run.payments.fee_estimates import FeeChoice, compute_fees
 from app.run.payments.outlook import Outlook, compute_outlook
 from app.run.payments.payment import FAUCET_AMOUNT
-from app.run.payments.signing import SPARE_PERCENT, open_state, sign, sign_action
+from app.run.payments.signing import SPARE_PERCENT, add_spare_gas, open_state, sign, sign_action
 from app.run.payments.tokens import Token
 from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.run.session import Session
-from app.views.wallet.balances import MAX_SHOWN, AccountView, Listing, compute_account
+from app.views.wallet.balances import MAX_SHOWN, AccountView, Balance, Listing, compute_account
 from app.views.wallet.holdings import Holding, list_holdings
 from app.views.wallet.scheduled_payments import Scheduled
 from app.views.wallet.wallet import Wallets, find_signer
@@ -35,7 +35,7 @@ from chain.contracts.evm.gas import MAX_TRANSACTION_GAS
 from chain.contracts.evm.message import Message, Result
 from chain.contracts.gas_estimate import estimate_gas
 from chain.errors import ChainroomError, InvalidInput, InvalidTransaction
-from chain.ledger.actions import Action, Batch, Call, Transfer
+from chain.ledger.actions import Action, Batch, Call, Create, Transfer
 from chain.ledger.fees import compute_intrinsic_gas, compute_replacement_fee
 from chain.ledger.multisig import get_address
 from chain.ledger.transaction import SignedTransaction, Transaction, check_form, encode_transaction
@@ -84,7 +84,7 @@ class Payments:
         self._node = None if node is None else NodeId(node)
         self.confirmed: Hash | None = None
         """The transaction that the user has confirmed last, until the history has selected it."""
-        self._trials: dict[tuple[Hash, Address, Call], tuple[int, Result]] = {}
+        self._trials: dict[tuple[Hash, Address, Call | Create], tuple[int, Result]] = {}
         self._listings: dict[tuple[Address, int], Listing] = {}
         """The latest of each account and limit, since screens ask in every frame."""
 
@@ -119,6 +119,9 @@ class Payments:
         view = compute_account(self.world, self.node, self.session.cursor_us, address, most, earlier)
         self._listings[address, most] = view.listing
         return view
+
+    def compute_balance(self, address: Address) -> Balance:
+        return self.compute_account(address).balance
 
     def list_holdings(self, address: Address) -> tuple[Holding, ...]:
         """Return an address's tokens as the wallet's node sees them."""
@@ -158,9 +161,23 @@ class Payments:
             raise ChainroomError(f"{token.unit} refuses this transfer: {reason}.")
         if result.output == bytes(32):  # ERC-20 lets a token answer false instead of failing
             raise ChainroomError(f"{token.unit} refuses this transfer.")
-        gas += gas * SPARE_PERCENT // 100 + compute_signature_gas(account.authority)
-        limit = min(gas, self.world.setup.ledger.gas_limit)
-        return replace(fee, gas_limit=limit).after_trial(result.gas_used, account.authority)
+        limit = add_spare_gas(gas, account.authority, self.world)
+        return fee.with_limit(limit).after_trial(result.gas_used, account.authority)
+
+    def raise_limit(self, draft: Draft) -> Draft | None:
+        """Return a call with the gas that it needs now; None unless it would succeed with more than it has."""
+        transaction = draft.transaction
+        if not isinstance(transaction.action, Call | Create):
+            return None
+        try:
+            gas, result = self._try_call(draft.account.address, transaction.action)
+        except InvalidTransaction:
+            return None
+        limit = add_spare_gas(gas, transaction.authority, self.world)
+        if not result.success or gas <= transaction.gas_limit:
+            return None
+        raised = replace(transaction, gas_limit=limit)
+        return self.renew(draft._replace(transaction=raised, choice=draft.choice.with_limit(limit)))
 
     def count_arriving(self, sender: Address, token: Token, transfer: Transfer) -> int:
         """Return the units that the recipient would get, since a token may keep a part."""
@@ -169,13 +186,13 @@ class Payments:
         amounts = [movement.amount for movement in movements if movement.target == transfer.recipient]
         return sum(amounts) if amounts else transfer.amount
 
-    def _try_call(self, sender: Address, call: Call) -> tuple[int, Result]:
+    def _try_call(self, sender: Address, call: Call | Create) -> tuple[int, Result]:
         """Return the gas that a call needs, and its result. The form asks in every frame, so the latest is kept."""
         at_us = self.session.cursor_us
         key = self.world.view(self.node, at_us).get_head().hash, sender, call
         if key not in self._trials:
             host, context = open_state(self.session.simulation, self.node, at_us)
-            message = Message(sender, call.contract, min(context.gas_limit, MAX_TOKEN_GAS), 0, call.data)
+            message = Message(sender, call.recipient, min(context.gas_limit, MAX_TOKEN_GAS), call.value, call.data)
             self._trials = {key: estimate_gas(host, context, message)}
         return self._trials[key]
 

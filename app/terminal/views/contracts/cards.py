@@ -1,8 +1,9 @@
 """What Story shows in a run without contracts: a card for each of six things that contracts can do."""
 
+from collections.abc import Collection
 from functools import cache
 from pathlib import Path
-from typing import ClassVar
+from typing import ClassVar, Final
 
 import tomli
 from textual.content import Content
@@ -14,6 +15,10 @@ from app.terminal.widgets.gallery import Exhibit, Gallery
 from app.terminal.widgets.keys import build_key_link
 from app.views.contracts.briefs import CONTRACT_BRIEFS
 
+CARDS_KEY: Final = "C"
+TO_CARDS: Final = build_key_link(f"{CARDS_KEY} cards", CARDS_KEY)
+UNFINISHED: Final = "unfinished"
+
 
 @cache
 def read_diagrams() -> dict[str, str]:
@@ -22,9 +27,11 @@ def read_diagrams() -> dict[str, str]:
 
 
 class ContractCards(Gallery):
-    """Opening a card leads to the form that deploys its contract."""
+    """Opening a card leads to the form that sets its contract up."""
 
     key_titles: ClassVar = {"gallery.open": "deploy"}
+    _cards: tuple[Exhibit, ...] = ()
+    _unfinished: Collection[str] = ()
 
     @property
     def chosen_name(self) -> str:
@@ -36,7 +43,18 @@ class ContractCards(Gallery):
         for name, picture in read_diagrams().items():
             misfit = None if gas_limit is None else library.find_misfit(name, gas_limit)
             exhibits.append(Exhibit(name, picture, CONTRACT_BRIEFS[name], warning=misfit.label if misfit else ""))
-        self.show(tuple(exhibits))
+        self._cards = tuple(exhibits)
+        self._show_exhibits()
+
+    def mark_unfinished(self, names: Collection[str]) -> None:
+        """Mark the cards whose setups are not complete."""
+        if names != self._unfinished:
+            self._unfinished = names
+            self._show_exhibits()
+
+    def _show_exhibits(self) -> None:
+        marked = (card._replace(warning=UNFINISHED) if card.title in self._unfinished else card for card in self._cards)
+        self.show(tuple(marked))
 
     def follow(self, name: str) -> None:
         """Put the cursor on a contract's card, if it has one."""

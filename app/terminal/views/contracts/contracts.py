@@ -5,13 +5,15 @@ A story, or the cards in its place, have the whole page until the user turns to 
 Everything is read at the cursor. Transactions go through the wallet.
 """
 
+from functools import partial
 from typing import Any, Final
 
 from msgspec.structs import replace
-from textual import on, work
+from textual import getters, on, work
 from textual.app import ComposeResult
 from textual.containers import Vertical
 from textual.content import Content
+from textual.message import Message
 
 from app.base.commands import name_key
 from app.base.entities import Entity
@@ -31,12 +33,22 @@ from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.contracts.about import AboutPanel
+from app.terminal.views.contracts.acting import Acting
 from app.terminal.views.contracts.authoring import Authoring
-from app.terminal.views.contracts.cards import ContractCards, describe_run, list_ways, read_diagrams
+from app.terminal.views.contracts.cards import (
+    CARDS_KEY,
+    TO_CARDS,
+    ContractCards,
+    describe_run,
+    list_ways,
+    read_diagrams,
+)
 from app.terminal.views.contracts.compiler_notes import CompilerNotes
 from app.terminal.views.contracts.desk import ABSENT, ContractDesk
 from app.terminal.views.contracts.form import ContractForm
 from app.terminal.views.contracts.library_list import LibraryList, list_choices
+from app.terminal.views.contracts.setting_up import SettingUp
+from app.terminal.views.contracts.stage import Stage
 from app.terminal.views.contracts.story import StoryPanel
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -78,7 +90,11 @@ class ContractsView(Panels, View):
     """The contracts of this run, the library, and the selected contract's functions."""
 
     # The lists keep enter for themselves, but the menu's entry needs a key that works everywhere.
-    BINDINGS = [*get_bindings("contracts"), bind("enter,u", "call", "contracts.call", CALL)]
+    BINDINGS = [
+        *get_bindings("contracts"),
+        bind("enter,u", "call", "contracts.call", CALL),
+        bind(CARDS_KEY, "cards", "contracts.cards", "Set up a contract from a card"),
+    ]
     BESIDE = (0, 0)
     FRAMES = 4
     SCOPED_CSS = False  # the rules use the screen's size classes
@@ -93,6 +109,7 @@ class ContractsView(Panels, View):
     """
 
     app: WalletProgram
+    setting_up = getters.query_one(SettingUp)
     _address: OfRun[Address | None] = None
     _deployed: OfRun[tuple[Deployed, ...]] = ()
     _is_fresh: OfRun[bool] = True
@@ -109,8 +126,12 @@ class ContractsView(Panels, View):
         """The contract selected in the library. It is shown unless a deployed one is selected."""
         self.authoring = Authoring(self.app, self.library)
         self._has_lists = False
+        self._wanted_card = ""
+        """The card for which a run with larger blocks is being opened."""
 
     def compose(self) -> ComposeResult:
+        yield SettingUp()
+        yield Acting()
         with Vertical(id="contracts-left"):
             yield VirtualTable(
                 present.DEPLOYED_COLUMNS,
@@ -160,6 +181,11 @@ class ContractsView(Panels, View):
     def begin(self, session: Session) -> bool:
         """Switch to another run. Show its story and return True if it has one."""
         name = "" if session.now_us else session.simulation.scenario.name  # only a new run is opened for a contract
+        card = self._wanted_card
+        self._wanted_card = ""
+        if card and name == LARGE_BLOCKS:
+            self.call_after_refresh(self._open_card, card)
+            return True
         if name == WORKSHOP and self._panel != "use" and self._chosen_name in self.authoring.compiled:
             self.call_after_refresh(self._choose_to_deploy, self._chosen_name)  # it has brought the user here
             return True
@@ -174,7 +200,8 @@ class ContractsView(Panels, View):
     def show(self, session: Session) -> None:
         """Update the lists and the panel to the cursor."""
         world = session.simulation.world
-        appearance = (self.active, self._has_lists, self._has_cards, self.app.theme, self._has_audience(session))
+        layout = self.active, self._has_lists, self._has_cards
+        appearance = layout, self.app.theme, self._has_audience(session), session.is_playing
         if not self.pace.is_due(session, self._address, self._chosen_name, appearance, self.display):
             return
         if self.is_new("gas limit", world.setup.ledger.gas_limit):
@@ -195,11 +222,15 @@ class ContractsView(Panels, View):
         table.border_subtitle = build_key_link("d debug", "d") if has_hints else ""
         is_empty = not rows and self._panel != "story"  # a story's contracts will soon be there
         self.query_one("#contracts-library").set_class(is_empty, "entry")
+        if self._is_fresh and self.display and not self._has_cards and (unfinished := self.setting_up.list_open()):
+            self.setting_up.shown = unfinished[0]
+            self._is_fresh = False
         if self._has_cards:
             self._address = None
         elif self._is_fresh and self._deployed:
             self._address = self._deployed[0].address
             self._is_fresh = False
+            self._has_lists |= not session.has_story
         elif self._address is None:  # what the user has just deployed is ready to be called
             own = {account.address for account in self.app.wallets.accounts}
             new = [
@@ -291,30 +322,46 @@ class ContractsView(Panels, View):
         """Show the selected contract's story, or else the run's. It fills the page unless the user is in the lists."""
         session = self.app.run_shown
         simulation = session.simulation
+        panel = self.query_one(StoryPanel)
+        if self._has_cards:
+            self._show_cards()
+            return
+        if setup := self.setting_up.describe():
+            self._show_ways(TO_CARDS)
+            panel.show(setup[0], staged=setup[1])
+            return
         application = find_application(simulation, chosen.address) if chosen else None
         story = None
         if application is not None:
             story = build_story(simulation, application, session.cursor_us, holders)
-        elif self._is_fresh or not session.has_applications:
+        elif self._is_fresh or not (session.has_applications or self._address in self.setting_up.made):
             story = find_story(simulation, session.cursor_us, holders)
-        panel = self.query_one(StoryPanel)
         if story is not None:
             self._show_ways(Content(story.title))
             panel.show(story, has_audience=self._has_audience(session))
-        elif self._has_cards or not (self._has_lists or self._deployed or session.has_story):
+        elif not (self._has_lists or self._deployed or session.has_story):
             self._show_cards()
         elif chosen is None:
             self._has_lists = True
             panel.show_texts(NOT_DEPLOYED, _list_texts(self.get_artifact()))
         else:
-            self._has_lists = True
-            panel.show(build_recent_calls(chosen, holders))
+            self._show_calls(chosen, holders)
+
+    def _show_calls(self, chosen: Deployed, holders: Holders) -> None:
+        """Show a contract's newest calls, below its picture if a card draws it."""
+        calls = build_recent_calls(chosen, holders)
+        headline, staged = self.query_one(Acting).describe(chosen, holders) or (calls.headline, None)
+        self._has_lists |= staged is None
+        self.query_one(StoryPanel).show(calls._replace(headline=headline), staged=staged)
+        name = Content(clean(holders.name_contract(chosen.address) or chosen.name, 30))
+        self._show_ways(name, *(() if self.app.is_for_audience else (TO_CARDS,)))
 
     def _show_cards(self) -> None:
         """Show the cards. The selected one is the selected contract of the library."""
         self._has_cards = self.display  # a hidden view has shown nothing that must stay
         cards = self.query_one(ContractCards)
         cards.follow(self._chosen_name)
+        cards.mark_unfinished(self.setting_up.list_open())
         self._chosen_name = cards.chosen_name
         names = self.library.get_names()
         self.query_one(LibraryList).choose_quietly(names.index(self._chosen_name))
@@ -355,6 +402,8 @@ class ContractsView(Panels, View):
         super().turn_to(index)
         if self._has_cards:
             self.query_one(ContractCards).focus()
+        elif self.query_one(Stage).display and PANELS[index] == "story":
+            self.query_one(StoryPanel).enter()
 
     def show_panel(self, name: str) -> None:
         """Switch to a panel by its name."""
@@ -370,6 +419,7 @@ class ContractsView(Panels, View):
         self._address = address
         self._aside = None
         self._is_fresh = False
+        self.setting_up.shown = ""
         if self._has_cards and name not in read_diagrams():
             self._has_cards = False
             self._has_lists = True
@@ -389,6 +439,52 @@ class ContractsView(Panels, View):
     @on(ContractCards.ExhibitChosen)
     def on_card_chosen(self) -> None:
         self.choose(self.query_one(ContractCards).chosen_name)
+
+    def _open_card(self, name: str) -> None:
+        self._chosen_name = name
+        self.action_cards()
+        if self.app.is_for_audience:
+            self._open_form()
+        else:
+            self.setting_up.open_card(name)
+
+    @on(SettingUp.Changed)
+    def on_setup_changed(self) -> None:
+        """Show the setup that the user has turned to, or the cards if it was given up."""
+        if not self.setting_up.shown:
+            self.action_cards()
+            return
+        self._is_fresh = False
+        self._enter_story()
+
+    @on(SettingUp.Stopped)
+    @on(Acting.Changed)
+    def on_stage_changed(self, message: Message) -> None:
+        self.renew()
+        if isinstance(message, SettingUp.Stopped) and self.query_one(StoryPanel).numbers.has_focus:
+            self.query_one(StoryPanel).enter()
+
+    @on(SettingUp.Completed)
+    def on_setup_completed(self, message: SettingUp.Completed) -> None:
+        """Turn from a setup to its contract, unless the user has turned to something else."""
+        if message.was_shown:
+            self.choose(address=message.contract)
+        self.renew()
+        if message.was_shown and self.query_one(StoryPanel).has_focus_within:
+            self.query_one(StoryPanel).enter()
+
+    def _enter_story(self) -> None:
+        self.show_panel("story")
+        self.renew()
+        self.query_one(StoryPanel).enter()
+
+    @on(SettingUp.OwnFormWanted)
+    def on_own_form_wanted(self) -> None:
+        self._open_form()
+
+    @on(SettingUp.RoomWanted)
+    def on_room_wanted(self) -> None:
+        self.query_one(ContractDesk).offer_room(partial(setattr, self, "_wanted_card", self._chosen_name))
 
     def _report_absence(self) -> bool:
         """Say so if the selected contract has left the chain, and return whether it has."""
@@ -420,19 +516,22 @@ class ContractsView(Panels, View):
         """Add a contract of the library, and the place in the open panel, which need not have the focus."""
         location = super().get_location()
         panel = self.query_one(f"#panel-{self._panel}")
+        is_card = self._has_cards or (self._panel == "story" and bool(self.setting_up.shown))
         return replace(
             location,
-            subject=location.subject or f"{OF_CARD if self._has_cards else OF_LIBRARY}{self._chosen_name}",
+            subject=location.subject or f"{OF_CARD if is_card else OF_LIBRARY}{self._chosen_name}",
             line=panel.chosen_index if isinstance(panel, ContractForm) else panel.scroll_offset.y,
             column=panel.shift if isinstance(panel, SourceView) else 0,
         )
 
     def show_location(self, location: Location) -> None:
         """Select a caption's contract, and go to its place in the panel."""
-        if location.panel == PANELS.index("story") and not self.app.run_shown.has_story:
+        self.setting_up.shown = ""
+        self._has_cards = location.subject.startswith(OF_CARD)
+        if location.panel == PANELS.index("story") and (self._has_cards or not self.app.run_shown.has_story):
             self.active = location.panel
-            self._has_cards = location.subject.startswith(OF_CARD)
-            self._has_lists = bool(location.subject) and not self._has_cards
+            is_on_stage = location.part.startswith("story-button")
+            self._has_lists = bool(location.subject) and not (self._has_cards or is_on_stage)
         is_found = self._choose_subject(location)
         is_in_lists = location.part in ("contracts-deployed", "contracts-library")
         # The focused row may be another contract than the one shown, and libraries differ between computers.
@@ -464,7 +563,10 @@ class ContractsView(Panels, View):
 
     def open_tab(self, index: int) -> None:
         """Show a panel, with the lists if it has room for them."""
-        if index == self.active and not self.app.run_shown.has_story:  # the cards or the lists are as they should be
+        is_arranged = (
+            self._has_cards or not self.app.run_shown.has_story
+        )  # the cards or the lists are as they should be
+        if index == self.active and is_arranged:
             self.fold()
         else:
             self.show_panel(PANELS[index])
@@ -476,10 +578,9 @@ class ContractsView(Panels, View):
         return super().get_why() or (Explanation(self._chosen_name.replace("_", " "), text=notice) if notice else None)
 
     def open_chosen(self) -> None:
-        """Deploy a card's contract, debug a call, or open a line's entity. The lists handle enter themselves."""
+        """Set up a card's contract, debug a call, or open a line's entity. The lists handle enter themselves."""
         if self._has_cards:
-            self.on_card_chosen()
-            self._open_form()
+            self._open_card(self.query_one(ContractCards).chosen_name)
         elif self.query_one("#panel-calls").has_focus:
             self.action_debug()
         elif not self.query_one("#contracts-left").has_focus_within:
@@ -494,6 +595,15 @@ class ContractsView(Panels, View):
         else:
             self.show_panel("use")
             self.on_form_left()
+
+    def action_cards(self) -> None:
+        """Show the cards, whatever the run has."""
+        self.active = PANELS.index("story")
+        self.setting_up.shown = ""
+        self._has_lists = False
+        self._has_cards = True
+        self.fold()
+        self.query_one(ContractCards).focus()
 
     def action_debug(self) -> None:
         """Open the debugger on the selected call, or the latest."""

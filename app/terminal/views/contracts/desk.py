@@ -4,7 +4,7 @@ View functions are free and run on the state at the cursor. Transactions are fir
 node; one that would fail is explained and not sent. Contract code can run long, so it takes turns with the interface.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from itertools import starmap
@@ -28,7 +28,6 @@ from app.run.contracts.calls import (
     build_call,
     build_create,
     build_query,
-    is_amount,
     list_emitters,
     list_functions,
     open_later,
@@ -40,7 +39,16 @@ from app.run.contracts.contracts import NO_ABI, ContractLibrary, Deployed, descr
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.failures import LARGE_BLOCKS
-from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether, is_token
+from app.run.contracts.notation import (
+    adapt_holders,
+    counts_coins,
+    find_amount_writer,
+    is_amount,
+    is_in_ether,
+    is_token,
+    returns_amount,
+    write_tokens,
+)
 from app.run.contracts.publishing import build_publication
 from app.run.contracts.quantities import Counted, Quantity, find_counted
 from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp
@@ -84,6 +92,7 @@ NO_ACCOUNT = (
 )
 ABSENT = "This contract isn't on the chain at this moment."
 ONLY_TRY = "Not sent: only “Try” can run a call at a later time. Clear “when” to send the call now."
+GAS_NOTE = "The gas beside the fee is a limit; unused gas is refunded."
 MAX_EVENTS: int = 8
 """Maximum number of events to list for a dry run."""
 MAX_PRINTED: int = 100
@@ -361,6 +370,9 @@ class ContractDesk(ContractForm):
 
     def _describe_units(self, function: Function, arguments: Sequence[Any], values: tuple[Any, ...]) -> list[str]:
         """Return a line with the units of the returned numbers, if they are known."""
+        token = self._get_own_token()
+        if token is not None and token.decimals and returns_amount(function):
+            return [f"= {write_tokens(token, values[0])}"]
         units = self._open_units(function, arguments)
         return [f"= {units.write_results(values)}"] if units and units.counted.numbers.results else []
 
@@ -399,12 +411,11 @@ class ContractDesk(ContractForm):
         if tried is None or account is None:
             return
         action, trial, warnings = tried
-        note = f"gas limit {format_count(trial.gas_limit)}; unused gas is refunded"
         typed_warnings = get_typed_warnings(self.app.world)
         typed_warnings[action] = warnings
         try:
             draft = self.app.payments.prepare(account, action, gas_limit=trial.gas_limit)
-            if await review_and_send(self.app, draft, note):
+            if await review_and_send(self.app, draft, GAS_NOTE):
                 # The answer stays after the block, so it must be true before and after it.
                 where = "Contracts appear in this run's list" if isinstance(action, Create) else "Calls are listed"
                 self.answer(f"Sent. {where} once they are in a block.", "good")
@@ -479,19 +490,28 @@ class ContractDesk(ContractForm):
             return self.app.payments.find_sender_refusal(account)
         return ""
 
-    def offer_room(self) -> None:
+    def offer_room(self, on_accept: Callable[[], object] = lambda: None) -> None:
         """Offer to open a run with larger blocks, and coins to deploy the contract."""
-        self._offer_run(LARGE_BLOCKS, "The contract is too large for this run's blocks", "Its blocks are larger")
+        title = "The contract is too large for this run's blocks"
+        self._offer_run(LARGE_BLOCKS, title, "Its blocks are larger", on_accept=on_accept)
 
     def offer_ether(self) -> None:
         """Offer to open a run whose coin is one ether."""
         stay = Choice("stay", "stay here", "Anything priced in ether will be unaffordable.")
         self._offer_run(WORKSHOP, "In this run, 1 ether is a billion coins", "A coin is 1 ether", stay)
 
-    def _offer_run(self, scenario: str, title: str, merit: str, *others: Choice) -> None:
+    def _offer_run(
+        self, scenario: str, title: str, merit: str, *others: Choice, on_accept: Callable[[], object] = lambda: None
+    ) -> None:
         coins = "" if self.app.wallets.account is None else ", and the faucet will send you 100 coins"
         dialog = ChoiceDialog(title, [Choice("go", f"open {scenario}", f"{merit}{coins}."), *others])
-        self.app.push_screen(dialog, lambda key: self.visit(scenario) if key == "go" else None)
+
+        def take(key: str | None) -> None:
+            if key == "go":
+                on_accept()
+                self.visit(scenario)
+
+        self.app.push_screen(dialog, take)
 
     def visit(self, scenario: str) -> None:
         """Open a new run, with coins for the selected account."""
@@ -525,7 +545,9 @@ class ContractDesk(ContractForm):
         artifacts += list_emitters(trial.debugger, log.address)
         artifact = next((known for known in artifacts if known and known.abi.decode_log(log)), None)
         holders = adapt_holders(get_holders(self.app, self.app.world), artifact, self._artifact)
-        text = " ".join(describe_log(log, artifact.abi if artifact else NO_ABI, holders))
+        token = get_token(self.app.world, log.address, self.app.run_shown.cursor_us)
+        write_amount = find_amount_writer(token, artifact, holders)
+        text = " ".join(describe_log(log, artifact.abi if artifact else NO_ABI, holders, write_amount))
         return text if is_own else f"{holders.describe(log.address)}: {text}"
 
     def _describe_fees(self, trial: DryRun, action: Create | Call, account: WalletAccount) -> tuple[list[str], str]:

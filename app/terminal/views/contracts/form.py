@@ -24,6 +24,7 @@ from app.base.text import clean
 from app.run.contracts.call_units import EXAMPLES
 from app.run.contracts.quantities import Quantity
 from app.run.contracts.values import get_placeholder, is_quoted, iter_fields, name_type
+from app.terminal.shell.arrows import ARROW_BINDINGS, ArrowSteps
 from app.terminal.widgets.buttons import KeyButton
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
@@ -69,7 +70,7 @@ class Answer(Static):
             self.call_after_refresh(scroll, animate=False)
 
 
-class ContractForm(Vertical):
+class ContractForm(ArrowSteps, Vertical):
     """The functions of a contract: fill one in, try it, then send it."""
 
     DEFAULT_CSS = """
@@ -104,6 +105,7 @@ class ContractForm(Vertical):
     """
     BINDINGS = [
         bind("escape", "leave", "form.leave", "Go back to the list and keep your input"),
+        *ARROW_BINDINGS,
     ]
     _about: OfRun[tuple[object, ...]] = ()
     """Holds the subject of the answer, once there is one."""
@@ -348,9 +350,12 @@ class ContractForm(Vertical):
         else:
             self.act(str(event.button.id).removeprefix("form-"))
 
+    def opens_list(self, field: Input) -> bool:
+        return field.parent is not None and bool(field.parent.query(".names"))
+
     def on_key(self, event: events.Key) -> None:
         field = self.screen.focused
-        if event.key == "down" and isinstance(field, Input) and field.parent and field.parent.query(".names"):
+        if event.key == "down" and isinstance(field, Input) and self.opens_list(field):
             event.stop()
             self._offer_names(field)
 

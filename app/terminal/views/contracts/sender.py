@@ -36,8 +36,15 @@ async def choose_sender(app: WalletProgram, holders: Holders) -> None:
         await app.push_screen_wait(AccountDialog(wallets))
     account = wallets.account
     is_cancelled = key == NEW and account == before
-    if account is not None and not is_cancelled and _needs_coins(app, account):
+    if account is not None and not is_cancelled:
+        fund(app, account)
+
+
+def fund(app: WalletProgram, account: WalletAccount) -> bool:
+    """Ask the faucet if an account has no coins for fees, and return whether it was asked. Raises ChainroomError."""
+    if needs_coins := _needs_coins(app, account):
         app.payments.request_coins(account.address)
+    return needs_coins
 
 
 def _needs_coins(app: WalletProgram, account: WalletAccount) -> bool:

@@ -3,6 +3,7 @@
 The drawing or figure spans the full width below the numbers. Charts appear only if there is room for them. The
 last row says what the chain can't know. An audience gets the picture at its full size, and only the main numbers.
 Where there is no story, the panel has cards of what contracts can do, or the texts about one of the library.
+A card's contract has a stage above its calls.
 """
 
 from collections.abc import Mapping
@@ -19,8 +20,10 @@ from app.base.models import Line
 from app.base.text import clean, wrap
 from app.terminal.figures.layout import import_painter
 from app.terminal.figures.view import FigureView
+from app.terminal.shell.arrows import ARROW_BINDINGS, ArrowSteps
 from app.terminal.views.contracts.about import AboutPanel
 from app.terminal.views.contracts.cards import ContractCards
+from app.terminal.views.contracts.stage import Stage, Staged
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.charts import LineChart
 from app.terminal.widgets.field_list import FieldList
@@ -82,13 +85,26 @@ LEAST_CELLS: Final = 70
 """Minimum panel width for charts beside the numbers."""
 
 
+class Told(ArrowSteps, Vertical):
+    """The parts of a story. Where it has buttons, the arrows lead between them and the list."""
+
+    BINDINGS = [*ARROW_BINDINGS]
+
+    def keeps_arrow(self, focused: Widget, arrow: str) -> bool:
+        if not self.query_one(Stage).list_buttons():
+            return True
+        if isinstance(focused, FieldList) and arrow == "up":
+            return focused.cursor > 0
+        return super().keeps_arrow(focused, arrow)
+
+
 class StoryPanel(Vertical):
     """A story: a headline, numbers, charts, and a drawing or a figure."""
 
     SCOPED_CSS = False  # a rule matches a class of the screen
     DEFAULT_CSS = """
     StoryPanel #story-headline { height: auto; max-height: 3; padding: 0 1; text-style: bold; color: $accent; }
-    StoryPanel Horizontal { height: 1fr; }
+    StoryPanel #story-numbers { height: 1fr; }
     StoryPanel FieldList { width: 1fr; min-width: 45; max-width: 78; height: 1fr; }
     StoryPanel #story-right { width: 1fr; height: 1fr; }
     StoryPanel LineChart { height: 1fr; border-top: solid $line; border-title-color: $muted; }
@@ -96,7 +112,8 @@ class StoryPanel(Vertical):
     StoryPanel Drawing:focus { border-top: solid $primary; }
     StoryPanel #story-caption { height: auto; padding: 0 1; color: $muted; }
     StoryPanel #story-caveat { height: auto; padding: 0 1; color: $warning; }
-    StoryPanel.-stacked Horizontal { layout: vertical; }
+    StoryPanel.-stacked #story-numbers { layout: vertical; }
+    StoryPanel.-staged FieldList { max-width: 96; }
     StoryPanel.-plain #story-right { display: none; }
     StoryPanel > #story-told, StoryPanel > ContractCards, StoryPanel > #story-about { height: 1fr; }
     StoryPanel > #story-about { max-width: 100%; }
@@ -111,8 +128,9 @@ class StoryPanel(Vertical):
 
     def compose(self) -> ComposeResult:
         yield Static(id="story-headline", classes="prose", markup=False)
-        with Vertical(id="story-told"):
-            with Horizontal():
+        with Told(id="story-told"):
+            yield Stage()
+            with Horizontal(id="story-numbers"):
                 yield FieldList(empty="No data yet")
                 with Vertical(id="story-right"):
                     for index in range(MAX_CHARTS):
@@ -138,6 +156,21 @@ class StoryPanel(Vertical):
         if had_focus:
             (part if part.can_focus else self.numbers).focus()
 
+    def enter(self) -> None:
+        """Focus the first button of the story, or else its list."""
+        self.screen.set_focus(next(iter(self.query_one(Stage).list_buttons()), self.numbers))
+
+    def _show_stage(self, staged: Staged | None) -> None:
+        """Update the stage. A button that goes hands the focus on."""
+        stage = self.query_one(Stage)
+        focused = self.screen.focused
+        had_focus = focused in stage.list_buttons()
+        stage.show(staged)
+        stage.fit(self.size.height)
+        self.set_class(staged is not None, "-staged")
+        if had_focus and focused not in stage.list_buttons():
+            self.enter()
+
     def show_cards(self, headline: str) -> None:
         self._turn_to(self.query_one(ContractCards), headline)
 
@@ -146,8 +179,9 @@ class StoryPanel(Vertical):
         about.show_about((), texts)
         self._turn_to(about, headline)
 
-    def show(self, story: Story, *, has_audience: bool = False) -> None:
+    def show(self, story: Story, *, has_audience: bool = False, staged: Staged | None = None) -> None:
         self._turn_to(self.query_one("#story-told"), story.headline)
+        self._show_stage(staged)
         if has_audience and story.main_fields is not None:
             fields = tuple(field for field in story.fields if field.key in story.main_fields)
             story = story._replace(fields=fields, charts=story.charts[:1])
@@ -183,6 +217,7 @@ class StoryPanel(Vertical):
         self._divide()
 
     def on_resize(self, event: events.Resize) -> None:
+        self.query_one(Stage).fit(self.size.height)
         self._divide()
 
     def _divide(self) -> None:
@@ -196,7 +231,7 @@ class StoryPanel(Vertical):
             return
         rows = self.size.height - sum(self._count_rows(text) for text in (story.headline, story.caveat))
         has_numbers = bool(story.fields or story.charts) or not self._has_audience
-        self.query_one(Horizontal).display = has_numbers
+        self.query_one("#story-numbers").display = has_numbers
         drawing.is_centred = not has_numbers
         if drawing.display:
             third = self.size.height // 3
