@@ -351,7 +351,7 @@ def describe_call(interaction: Interaction, contract: Deployed, holders: Holders
     elif action.recipient == contract.address:
         write_amount = find_amount_writer(contract.token, contract.artifact, holders)
         text = describe_data(interaction.signed.transaction.data, contract.abi, holders, write_amount)
-        if action.amount and action.data:
+        if write_amount is not None and action.amount and action.data:
             text += f" with {format_coins(action.amount, holders.ledger)}"
     elif action.recipient:
         text = f"within a call to {holders.describe(action.recipient)}"

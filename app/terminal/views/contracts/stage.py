@@ -24,6 +24,8 @@ class StageButton(NamedTuple):
 
     title: str
     press: Callable[[], object]
+    takes_focus: bool = True
+    """False for one that an enter too many must not press."""
 
 
 class Staged(NamedTuple):
@@ -83,6 +85,11 @@ class Stage(Vertical):
     def list_buttons(self) -> list[KeyButton]:
         """Return the buttons that are shown."""
         return list(self.query(KeyButton))[: len(self.staged.buttons) if self.staged else 0]
+
+    def find_entry(self) -> KeyButton | None:
+        """Return the button that gets the focus first."""
+        buttons = self.staged.buttons if self.staged else ()
+        return self.list_buttons()[0] if buttons and buttons[0].takes_focus else None
 
     @on(Button.Pressed)
     def on_pressed(self, event: Button.Pressed) -> None:

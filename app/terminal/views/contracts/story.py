@@ -158,7 +158,7 @@ class StoryPanel(Vertical):
 
     def enter(self) -> None:
         """Focus the first button of the story, or else its list."""
-        self.screen.set_focus(next(iter(self.query_one(Stage).list_buttons()), self.numbers))
+        self.screen.set_focus(self.query_one(Stage).find_entry() or self.numbers)
 
     def _show_stage(self, staged: Staged | None) -> None:
         """Update the stage. A button that goes hands the focus on."""

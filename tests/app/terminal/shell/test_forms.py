@@ -40,7 +40,9 @@ from app.terminal.timeline.nodes_and_plan import Draft as SetupDraft
 from app.terminal.timeline.nodes_and_plan import LineDialog, NodeDialog, PlanDialog, build_node_form
 from app.terminal.timeline.protocol_comparison import RaceDialog, RaceForm
 from app.terminal.timeline.run_list import OpenDialog
+from app.terminal.views.contracts.card_dialogs import PlanReview
 from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
+from app.terminal.views.contracts.proposing import Proposed
 from app.terminal.views.manual.manual import ManualContents
 from app.terminal.views.network.faults import FaultDialog
 from app.terminal.views.network.strikes import StrikeDialog
@@ -57,6 +59,7 @@ from app.terminal.wallet_dialogs.proposal import ProposalDialog
 from app.terminal.wallet_dialogs.recipients import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.restore import RestoreWallet
 from app.timeline.race import Race
+from app.views.contracts.cards.plan import Plan
 from app.views.wallet.address_book import Contact
 from app.views.wallet.multisig_proposals import build_proposal
 from app.views.wallet.payments import Draft, Payments
@@ -106,6 +109,7 @@ class World:
 
 
 CAFE = NodeEditor(read_shipped_scenario("cafe"), 1)
+NO_STEPS = Proposed(Plan(OMAR, ()), "Maya")
 RESULT = ResultView("Which?", ("This", "That"), right=0, own=1, reveal="This one.")
 DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "account": lambda given: AccountDialog(given.wallets),
@@ -123,6 +127,7 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "new run": lambda _: NewRunScreen(),
     "node": lambda _: NodeDialog(build_node_form(CAFE, 0, "Edit n00", "OK", lambda scenario: scenario)),
     "plan": lambda _: PlanDialog(SetupDraft(CAFE.scenario), 1, [("Begin", "ctrl+s")], 0),
+    "plan review": lambda _: PlanReview("Review", NO_STEPS, lambda: NO_STEPS, "Sign and send"),
     "planned line": lambda _: LineDialog(CAFE, None),
     "open": lambda _: OpenDialog(),
     "parting": lambda _: PartingDialog(),

@@ -39,8 +39,9 @@ def test_each_diagram_fits_its_card():
 @pytest.mark.parametrize(
     ("keys", "shown"),
     [
-        (("enter",), ("▸Use", "token (not deployed)")),
-        (("right", "right", "enter"), ("▸Use", "auction (not deployed)")),
+        (("enter",), ("Your own token", "you 70, Omar 20, Priya 10")),
+        (("enter", "down", "down", "down", "enter"), ("▸Use", "token (not deployed)")),
+        (("right", "right", "enter"), ("An auction", "lowest bid")),
         (("down", "v"), ("▸Source", LISTS, "crowdfunding (not deployed)")),
         (("right", "u"), ("▸Use", LISTS, "deed (not deployed)")),
         (("right", "question_mark"), ("╭─  deed",)),
@@ -69,6 +70,8 @@ async def test_the_cards_stay_through_a_deployment_and_the_next_visit_shows_its_
     async with play_with_coins(tmp_path, (80, 24), "sandbox", VIEWS) as player:
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
         await player.press("5", "enter")
+        await player.click("The contract's own form")
+        await player.see("supply")
         await send_deployment(player, "Waffle", "WAF", "0", "1000")
         await player.click("Story")
         await player.press("right")
@@ -77,7 +80,7 @@ async def test_the_cards_stay_through_a_deployment_and_the_next_visit_shows_its_
         assert CARDS in player.text
         assert player.app.get_view("contracts").get_location().subject == "card deed"
         await player.press("3", "5")
-        await player.see(LISTS, "A currency of your own on an existing chain", "Waffle (token)")
+        await player.see(LISTS, "Waffle: 1 000 WAF exist", "Waffle (token)")
         assert re.search(r"✔ Maya +created +\d\d:\d\d:\d\d", player.text)
         await player.click("created")
         await player.press("d")
@@ -101,7 +104,7 @@ async def test_a_caption_opens_on_the_cards_or_the_lists_as_it_was_written(tmp_p
 async def test_sending_an_empty_form_leads_to_its_first_field(tmp_path):
     async with play_with_coins(tmp_path, (120, 36), "sandbox", VIEWS) as player:
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
-        await player.press("5", "enter")
+        await player.press("5", "u", "enter")
         await player.click("Sign and send")
         await player.see("The value is missing")
         await player.type("Waffle")

@@ -185,7 +185,7 @@ async def test_a_new_user_deploys_a_token_in_the_first_network(start_still):
     async with start_still(scenario=DEFAULT_SCENARIO, views=("contracts", "wallet")) as (app, pilot):
         await pilot.press("3", "f")
         app.play(90)
-        view = await go(app, pilot, "enter")
+        view = await go(app, pilot, "u", "enter")
         assert not any(view.library.find_misfit(name, app.ledger.gas_limit) for name in view.library.get_names())
         await app.wait_until(lambda: app.focused in view.query("#form-args Input"))
         for text in ("Lena", "LENA", "2", "500"):
@@ -207,7 +207,7 @@ async def test_an_oversized_contract_offers_a_run_with_larger_blocks(start_still
         keystore.create(Secret("abandon " * 11 + "about"), Secret("violet tractor 81"), label="Maya")
         app.wallets.reload()
         typed = "LenaCoin", "LENA", "18", "1000e18"
-        view = await go(app, pilot, "enter")
+        view = await go(app, pilot, "u", "enter")
         for text in typed:
             await pilot.press(*text, "enter")
         await app.wait_until(lambda: isinstance(app.screen, ChoiceDialog))
@@ -340,5 +340,5 @@ def test_encodes_a_call_according_to_the_abi():
 
 async def test_a_deadline_argument_hints_at_the_current_time(start_still):
     async with start_still((80, 24), seconds=20, views=("contracts",)) as (app, pilot):
-        await go(app, pilot, "down", "down", "down", "enter")
+        await go(app, pilot, "down", "u", "enter")
         await app.wait_until(lambda: "now + 7 days; now=20" in app.get_text())

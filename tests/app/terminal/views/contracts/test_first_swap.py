@@ -49,7 +49,7 @@ async def test_a_first_swap_succeeds_by_following_the_advice(start_still, size):
         await trader.open("router", "swap_exact_in")
         assert [field.value for field in trader.desk.query("#form-args Input").results(Input)] == [*SWAP]
         answer = await trader.press("try", *SWAP)
-        assert "coin: Transfer sender Maya, receiver pool, amount 1 000 000 000" in answer
+        assert "coin: Transfer sender Maya, receiver pool, amount 1 WCR" in answer
         assert "pool: Swap " in answer
         assert "unknown" not in answer
         await trader.send(*SWAP)
