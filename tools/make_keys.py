@@ -14,6 +14,10 @@ TITLES: Final = {
     "access": "On the page Permissions",
     "node": "On a node's page",
 }
+NOTES: Final = {
+    "contracts": "`u` opens the lists or the selected contract's form, and `C` shows [the cards](contracts/cards.md).",
+}
+"""Keys that a screen binds itself, for below its table."""
 INTRODUCTION: Final = """# Keys
 
 To find the key for something, press `h` in the program, or look in the tables below. You needn't learn any of them.
@@ -22,7 +26,7 @@ You need only the arrows, `enter`, `esc` and the menu. `M` or a right click open
 does. It lists what can be done now, beginning with the selected item. Choose an entry with its digit, or with the
 arrows and `enter`. Everything else is under **All commands**, including the commands without a key (–). Or type what
 you want in your own words, such as "bump" or "back up": that also finds lessons, terms, faults and scenarios. An entry
-that can't be chosen says why. In dialogs, the arrows move between fields and buttons, and typing filters any list.
+that can't be chosen says why. In forms, the arrows move between fields and buttons, and typing filters any list.
 
 Take your time: the run goes on, but a menu or a dialog acts on the item that it named, or says why it no longer can. In
 a live list, the cursor keeps its row until you choose one, and then stays with that item.
