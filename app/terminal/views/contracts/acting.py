@@ -45,6 +45,7 @@ class _Sent(NamedTuple):
 class Acting(Widget):
     """Acts on live contracts. It draws nothing."""
 
+    ALLOW_SELECT = False
     DEFAULT_CSS = "Acting { display: none; }"
     app: WalletProgram
     _sent: OfRun[tuple[_Sent, ...]] = ()

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any, Final
 
 from msgspec.structs import replace
-from textual import getters, on, work
+from textual import events, getters, on, work
 from textual.app import ComposeResult
 from textual.containers import Vertical
 from textual.content import Content
@@ -435,6 +435,13 @@ class ContractsView(Panels, View):
             self.choose(address=self._deployed[message.row].address)
         if isinstance(message, VirtualTable.RowOpened):
             self._open_form()
+
+    def on_key(self, event: events.Key) -> None:
+        """Let → lead from the run's contracts to the buttons of Story."""
+        is_in_list = self.query_one("#contracts-deployed").has_focus
+        if event.key == "right" and is_in_list and self._panel == "story" and self.query_one(Stage).list_buttons():
+            event.stop()
+            self.query_one(StoryPanel).enter()
 
     @on(ContractCards.ExhibitChosen)
     def on_card_chosen(self) -> None:

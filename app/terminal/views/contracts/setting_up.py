@@ -38,6 +38,7 @@ _TOO_LARGE: Final = "too large"
 class SettingUp(Widget):
     """Sets up the cards' contracts. It draws nothing, and goes on while other views are shown."""
 
+    ALLOW_SELECT = False
     DEFAULT_CSS = "SettingUp { display: none; }"
     app: WalletProgram
     shown: OfRun[str] = ""

@@ -34,6 +34,7 @@ class Cast:
         self.now_s = self.ledger.start_s + session.cursor_us // SECOND
         """The timestamp that a contract would read."""
         self.is_class = bool(self.world.tables.owners or session.tag.class_id) or session.send is not None
+        self._is_lesson = session.is_lesson
 
     @cached_property
     def people(self) -> dict[Address, Signer]:
@@ -48,8 +49,12 @@ class Cast:
         return [self.write_name(address) for address in islice(others, count)]
 
     def find_actor(self, addresses: Iterable[Address]) -> Address | None:
-        """Return the first of these who is simulated, and so can act on a button. In a class, nobody can."""
-        return None if self.is_class else next((address for address in addresses if address in self.people), None)
+        """Return the first of these who is simulated, and so can act on a button. That would be unfair where marks or
+        scores depend on the run.
+        """
+        if self.is_class or self._is_lesson:
+            return None
+        return next((address for address in addresses if address in self.people), None)
 
     def write_name(self, address: Address) -> str:
         """Return what to type for an address: its holder's name, unless that means somebody else or is two names."""

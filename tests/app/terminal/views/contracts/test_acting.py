@@ -150,6 +150,11 @@ async def test_arrows_lead_between_the_buttons_and_the_calls(tmp_path):
         await player.press("escape")
         await player.advance(30)
         assert len(player.commands) == count
+        player.view.show_location(
+            Location("contracts", write_subject(player.view.get_subject()), part="contracts-deployed")
+        )
+        await player.press("right")
+        assert player.app.focused.id == "story-button-0"
 
 
 async def test_in_a_class_no_simulated_person_acts_and_classmates_own_the_vault(tmp_path):
