@@ -209,7 +209,7 @@ class SettingUp(Widget):
             )
         elif not progress.is_done:
             note = explain_wait(self.app, progress.steps[progress.next_number - 1].view)
-        if note and self.setups.sending == card and progress.count_steps("unsent"):
+        if self.setups.sending == card and progress.count_steps("unsent"):
             buttons = (StageButton("Send no more", self._stop, takes_focus=False),)
         return build_setup_story(self.setups, progress), Staged(draw_progress(progress), buttons, note, is_warning=True)
 

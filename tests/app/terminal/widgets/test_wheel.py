@@ -25,6 +25,7 @@ SHOW_ALL = {
     *("HeaderBar", "TabBar", "KeyHints", "LessonHeader", "TransportBar", "StageRail", "InclusionStrip"),
     *("FigureView", "TallyView", "Picture", "RacePicture", "NetworkMap", "QrCode", "KeyMaking", "WordGrid"),
     *("AccountCard", "Lines", "ReviewLines", "CaptionCard", "VerdictPanel", "FeePicker", "Gallery", "ContractCards"),
+    "LivePicture",
 }
 """These fit what they draw to their room, or have the height of their content."""
 BASES = {"PaintedWidget", "CanvasWidget", "TextCanvas", "BarsWidget", "ScrolledWidget", "LinesWidget", "FigureRows"}
