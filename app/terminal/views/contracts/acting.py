@@ -55,14 +55,17 @@ class Acting(Widget):
 
     def describe(self, contract: Deployed, holders: Holders) -> tuple[str, Staged] | None:
         """Return a contract's headline and stage; None if no card draws it."""
-        card = find_card(contract.code)
+        card = find_card(contract)
         if card is None or card.build_scene is None:
             return None
         session = self.app.run_shown
         is_watching = self.app.is_for_audience or bool(session.explain_not_live())
         account = self.app.shown_account if is_watching else self.app.wallets.account
         cast = Cast(session, holders, account.address if account else None)
-        scene = card.build_scene(LiveContract(self.app.world, contract, session.cursor_us), cast)
+        try:
+            scene = card.build_scene(LiveContract(self.app.world, contract, session.cursor_us), cast)
+        except ChainroomError:  # such as a name that is no text
+            return None
         if is_watching:
             return scene.headline, Staged(scene.picture)
         buttons = tuple(StageButton(f"{offer.title} …", partial(self._take, offer, contract)) for offer in scene.offers)

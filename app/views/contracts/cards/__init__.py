@@ -5,6 +5,7 @@ answers.py reads a form, plan.py turns its steps into transactions, and setups.p
 
 from typing import Final
 
+from app.run.contracts.contracts import Deployed
 from app.views.contracts.cards import auction, crowdfunding, deed, pool, token, vault
 from app.views.contracts.cards.model import Card
 from chain.contracts.library import iter_matching
@@ -12,6 +13,10 @@ from chain.contracts.library import iter_matching
 CARDS: Final = {module.CARD.name: module.CARD for module in (token, deed, auction, crowdfunding, vault, pool)}
 
 
-def find_card(code: bytes) -> Card | None:
-    """Return the card of a deployed contract, if it has the library's code."""
-    return next((CARDS[artifact.name] for artifact in iter_matching(code) if artifact.name in CARDS), None)
+def find_card(contract: Deployed) -> Card | None:
+    """Return the card of a contract that the library's own constructor has made. Any other may store anything."""
+    made = contract.interactions[0] if contract.interactions else None
+    if made is None or made.receipt.created != contract.address:
+        return None
+    artifacts = iter_matching(made.signed.transaction.action.data, creates=True)
+    return next((CARDS[artifact.name] for artifact in artifacts if artifact.name in CARDS), None)

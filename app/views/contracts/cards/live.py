@@ -7,6 +7,7 @@ from app.run.blocks.heads import get_canonical
 from app.run.cache import Latest
 from app.run.contracts.calls import read_function
 from app.run.contracts.contracts import Deployed
+from chain.contracts.library import iter_matching
 from chain.simulation.world import World
 from chain.units import Address, TimeUs
 
@@ -20,6 +21,7 @@ class LiveContract:
     def __init__(self, world: World, contract: Deployed, at_us: TimeUs) -> None:
         head = get_canonical(world, at_us)
         self.contract = contract
+        self._abi = next(iter_matching(contract.code)).abi  # a user's copy may name things differently
         self._host, self._context = world.ledger.open_next(head.hash, head.block.header.time_us + 1)
         self._state = world.ledger.state(head.hash)
         self._known = _known.get(world, (head.hash, contract.address), dict)
@@ -27,7 +29,7 @@ class LiveContract:
     def read(self, name: str, *arguments: object) -> Any:
         """Return the result of a view function, as a tuple if it has several values."""
         if (name, arguments) not in self._known:
-            abi = self.contract.abi
+            abi = self._abi
             function = abi.get_function(name)
             values = read_function(self._host, self._context, self.contract.address, function, arguments, abi)
             self._known[name, arguments] = values[0] if len(values) == 1 else values
@@ -47,6 +49,6 @@ class LiveContract:
         contract = self.contract
         for interaction in contract.interactions:
             for log in interaction.receipt.logs:
-                found = contract.abi.decode_log(log) if log.address == contract.address else None
+                found = self._abi.decode_log(log) if log.address == contract.address else None
                 if found is not None and found[0].name == name:
                     yield tuple(found[1].values())
