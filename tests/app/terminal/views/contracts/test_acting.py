@@ -27,7 +27,7 @@ async def check_token(player):
             assert not player.shows(f"│ {name} +■")
 
 
-async def look_at(player, time_us):
+async def travel_to(player, time_us):
     player.session.seek(time_us)
     player.view.renew()
     await player.pause()
@@ -46,7 +46,7 @@ async def test_the_token_follows_its_balances_also_in_the_past(tmp_path, size):
         await player.take("Omar sends you 2.5 PZZ")
         await player.run_until(r"Omar +transfer\(Throwaway, 2.5 PZZ\)")
         await check_token(player)
-        await look_at(player, before_us)
+        await travel_to(player, before_us)
         await check_token(player)
         assert "Ines" not in player.text
         assert "Send PZZ" not in player.text
@@ -95,7 +95,7 @@ async def test_a_crowdfunding_that_reaches_its_goal_is_collected(tmp_path):
         await player.take("Collect 9 CR")
         await player.run_until("funded, and paid out to you")
         assert player.read("claimed")
-        await look_at(player, short_us)
+        await travel_to(player, short_us)
         assert player.read("total") == 5 * COIN
         await player.see("3 CR to go")
 
@@ -136,7 +136,7 @@ async def test_the_vault_pays_after_two_signatures_and_its_delay(tmp_path, size)
         await player.run_until("The vault has sent 2 CR to Ines")
         assert player.shows("│ +8 CR +│──▸ 2 CR to Ines")
         assert player.read("proposals", 0)[-1]
-        await look_at(player, proposed_us)
+        await travel_to(player, proposed_us)
         await player.see("1 of 3 signed", "10 CR")
 
 
