@@ -14,10 +14,6 @@ TITLES: Final = {
     "access": "On the page Permissions",
     "node": "On a node's page",
 }
-NOTES: Final = {
-    "contracts": "`u` opens the lists or the selected contract's form, and `C` shows [the cards](contracts/cards.md).",
-}
-"""Keys that a screen binds itself, for below its table."""
 INTRODUCTION: Final = """# Keys
 
 To find the key for something, press `h` in the program, or look in the tables below. You needn't learn any of them.
@@ -83,6 +79,7 @@ NOTES: Final = {
         "`e` opens **More**, and `j` follows the selected payment's [journey](wallet.md#following-a-payment). `u` and "
         "`x` work there too, as long as your payment waits in the present."
     ),
+    "contracts": "`u` opens the lists or the selected contract's form, and `C` shows [the cards](contracts/cards.md).",
 }
 """What follows a scope's table."""
 

@@ -64,7 +64,7 @@ async def test_one_key_jumps_to_a_panel_a_tab_and_a_view(start_still: Any) -> No
 
 async def test_the_palette_finds_commands_by_synonyms(start_still: Any) -> None:
     expected = {
-        "faucet": "Get coins", "share": "Let others join", "export": "Save the run", "prove": "Find",
+        "faucet": "Get coins", "share": "Let others join", "export": "Export the run", "prove": "Find",
         "deploy": "Contracts", "undo": "Branch here", "restore": "Restore", "compare": "Compare",
         "hide": "Hide this account", "secret": "Make a wallet", "dark": "Theme", "free coins": "Get coins",
         "how long should a shop wait": "How long to wait", "safe": "How long to wait",

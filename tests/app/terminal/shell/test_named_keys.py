@@ -18,7 +18,7 @@ from tests.helpers.wallet_player import play, play_with_coins
 
 ROOT = Path(__file__).parents[4]
 AT_HOME = {
-    "wallet": ("views/wallet/", "timeline/key_card.py"),
+    "wallet": ("views/wallet/", "timeline/key_card.py", "wallet_dialogs/watching.py"),
     "contracts": ("terminal/views/contracts/",),
     "debugger": ("terminal/views/contracts/debugger.py",),
     "chain": ("terminal/views/explorer/chain.py",),
