@@ -22,6 +22,7 @@ from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from app.run.contracts.arranged import find_arranged
+from app.run.contracts.counted_calls import write_amounts
 from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.factories import FactoryWatch
 from app.run.contracts.notation import AmountWriter, adapt_holders, find_amount_writer, is_amount
@@ -309,7 +310,7 @@ def build_deployed_row(contract: Deployed, state: State, holders: Holders, name_
     )
 
 
-def build_call_table(contract: Deployed, holders: Holders) -> Table[Interaction]:
+def build_call_table(world: World, contract: Deployed, holders: Holders) -> Table[Interaction]:
     """Return a contract's calls, newest first."""
 
     def build_row(interaction: Interaction) -> tuple[Cell, ...]:
@@ -317,7 +318,7 @@ def build_call_table(contract: Deployed, holders: Holders) -> Table[Interaction]
             Cell("✔", "good") if interaction.receipt.is_success else Cell("✖", "bad"),
             Cell(format_clock(interaction.block.block.header.time_us), "muted"),
             Cell(clean(holders.describe(interaction.signed.sender), 20)),
-            Cell(clean(describe_call(interaction, contract, holders), 120)),
+            Cell(clean(describe_call(world, interaction, contract, holders), 120)),
             Cell(format_count(interaction.receipt.gas_used), "muted"),
         )
 
@@ -342,7 +343,7 @@ def build_call_table(contract: Deployed, holders: Holders) -> Table[Interaction]
     )
 
 
-def describe_call(interaction: Interaction, contract: Deployed, holders: Holders) -> str:
+def describe_call(world: World, interaction: Interaction, contract: Deployed, holders: Holders) -> str:
     """Return a call with its arguments and, if it failed, the reason."""
     action = interaction.signed.transaction.action
     holders = adapt_holders(holders, contract.artifact)
@@ -350,7 +351,8 @@ def describe_call(interaction: Interaction, contract: Deployed, holders: Holders
         text = "created"
     elif action.recipient == contract.address:
         write_amount = find_amount_writer(contract.token, contract.artifact, holders)
-        text = describe_data(interaction.signed.transaction.data, contract.abi, holders, write_amount)
+        amounts = write_amounts(world, interaction.block, action, contract.code, contract.abi)
+        text = describe_data(interaction.signed.transaction.data, contract.abi, holders, write_amount, amounts)
         if write_amount is not None and action.amount and action.data:
             text += f" with {format_coins(action.amount, holders.ledger)}"
     elif action.recipient:
@@ -365,8 +367,14 @@ def describe_call(interaction: Interaction, contract: Deployed, holders: Holders
     return text
 
 
-def describe_data(data: bytes, abi: Abi, holders: Holders, write_amount: AmountWriter | None = None) -> str:
-    """Decode call data to a function name and arguments."""
+def describe_data(
+    data: bytes,
+    abi: Abi,
+    holders: Holders,
+    write_amount: AmountWriter | None = None,
+    amounts: Mapping[int, str] = MappingProxyType({}),
+) -> str:
+    """Decode call data to a function name and arguments. ``amounts`` are those that are written already."""
     function = abi.find_function(data)
     if function is None and data and holders.is_in_full:
         return f"0x{data.hex()}"
@@ -376,8 +384,8 @@ def describe_data(data: bytes, abi: Abi, holders: Holders, write_amount: AmountW
         values = function.decode_call(data)
     except InvalidEncoding:
         return f"{function.name}(?)"
-    pairs = zip(function.inputs, values, strict=True)
-    shown = (_show(parameter, value, holders, write_amount) for parameter, value in pairs)
+    pairs = enumerate(zip(function.inputs, values, strict=True))
+    shown = (amounts.get(position) or _show(*pair, holders, write_amount) for position, pair in pairs)
     return f"{function.name}({', '.join(shown)})"
 
 

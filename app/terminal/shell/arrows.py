@@ -28,8 +28,10 @@ def is_arrow_needed(focused: Widget | None, arrow: str, form: Widget) -> bool:
         return False
     if isinstance(focused, Input) and arrow not in VERTICAL:
         return bool(focused.value)
-    if isinstance(focused, TextArea) and arrow == "down" and not focused.read_only:
+    if isinstance(focused, TextArea) and arrow == "down":
         return not focused.cursor_at_end_of_text
+    if isinstance(focused, TextArea) and arrow == "right" and focused.read_only:
+        return False  # there may be many lines to read
     inside = takewhile(lambda node: node is not form, focused.ancestors_with_self)
     bindings = [binding for node in inside for binding in get_key_bindings(node, arrow)]
     return any(not binding.action.startswith("scroll_") for binding in bindings)

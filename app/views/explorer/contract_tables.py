@@ -40,7 +40,7 @@ def build_contract_tables(world: World, holders: Holders, contract: Deployed, at
     holders = adapt_holders(holders, contract.artifact)
     storage, _ = build_storage_table(world, contract, world.ledger.state(get_canonical(world, at_us).hash), holders)
     return (
-        contracts.build_call_table(contract, holders),
+        contracts.build_call_table(world, contract, holders),
         contracts.build_event_table(contract, holders),
         storage,
         _build_callers(world, contract, holders),

@@ -309,7 +309,7 @@ class ContractsView(Panels, View):
             return
         table: Table[Any]
         if self._panel == "calls":
-            table = present.build_call_table(chosen, holders)
+            table = present.build_call_table(self.app.world, chosen, holders)
         elif self._panel == "events":
             table = present.build_event_table(chosen, holders)
         else:
@@ -349,7 +349,7 @@ class ContractsView(Panels, View):
 
     def _show_calls(self, chosen: Deployed, holders: Holders) -> None:
         """Show a contract's newest calls, below its picture if a card draws it."""
-        calls = build_recent_calls(chosen, holders)
+        calls = build_recent_calls(self.app.world, chosen, holders)
         headline, staged = self.query_one(Acting).describe(chosen, holders) or (calls.headline, None)
         self._has_lists |= staged is None
         self.query_one(StoryPanel).show(calls._replace(headline=headline), staged=staged)

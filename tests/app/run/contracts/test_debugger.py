@@ -79,7 +79,7 @@ def test_contract_tables_describe_calls_and_events(world, contracts):
     holders = Holders(world)
     state = world.ledger.state(world.get_canonical().hash)
     token, sale = contracts
-    calls = build_call_table(sale, holders)
+    calls = build_call_table(world, sale, holders)
     event_table = build_event_table(token, holders)
     texts = [calls.get_row(row)[3].text for row in reversed(range(calls.count))]
     assert texts[0] == "created"

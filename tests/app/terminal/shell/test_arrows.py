@@ -59,3 +59,10 @@ async def test_arrows_reach_the_buttons_of_a_playground_and_those_below_a_text(t
         await player.app.push_screen(dialog)
         await player.pause()
         await check_buttons(player, dialog.form, ["down"])
+        await player.press("escape")
+        for arrow in ("right", "down"):
+            dialog = TextDialog("Read", "A text.", "one\ntwo")
+            await player.app.push_screen(dialog)
+            await player.pause()
+            await check_buttons(player, dialog.form, [arrow])
+            await player.press("escape")

@@ -197,3 +197,12 @@ async def test_the_own_form_takes_units_and_answers_in_tokens(tmp_path):
         await player.click("totalSupply")
         await player.click("Ask")
         await player.see("= 100 PZZ")
+
+
+async def test_the_router_lists_its_amounts_in_their_tokens(tmp_path):
+    async with play_cards(tmp_path, (160, 40)) as player:
+        await player.set_up("pool", tokens="6.5")
+        player.view.choose(address=player.find("router").address)
+        await player.see("add_liquidity(pool (contract), 6.5 USD, 3 WCR")
+        await player.click("Calls")
+        await player.see("gas", "6.5 USD, 3 WCR")
