@@ -34,6 +34,8 @@ class Replaced(_Reason, frozen=True):
     """None if the nonce was used up in another way, as by a delegation."""
     height: int | None
     """Of the block with the rival; None while that is only in the mempool."""
+    is_late: bool = False
+    """Whether the rival in that block is the earlier one, as when a speed-up fails."""
 
 
 class Expired(_Reason, frozen=True):

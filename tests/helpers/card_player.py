@@ -79,7 +79,8 @@ class CardPlayer(Player):
 
     async def finish(self, name: str) -> None:
         await self.run_until(lambda: not self.view.setting_up.setups.open)
-        await self.until(lambda: self.contract is not None and self.contract.artifact.name == name)
+        shown = CARDS[name].used_through or name
+        await self.until(lambda: self.contract is not None and self.contract.artifact.name == shown)
 
     async def set_up(self, name: str, **texts: str) -> None:
         await self.sign_card(name, **texts)

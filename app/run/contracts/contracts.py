@@ -353,7 +353,7 @@ def describe_call(world: World, interaction: Interaction, contract: Deployed, ho
         write_amount = find_amount_writer(contract.token, contract.artifact, holders)
         amounts = write_amounts(world, interaction.block, action, contract.code, contract.abi)
         text = describe_data(interaction.signed.transaction.data, contract.abi, holders, write_amount, amounts)
-        if write_amount is not None and action.amount and action.data:
+        if action.amount and action.data:
             text += f" with {format_coins(action.amount, holders.ledger)}"
     elif action.recipient:
         text = f"within a call to {holders.describe(action.recipient)}"

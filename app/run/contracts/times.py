@@ -47,6 +47,7 @@ def find_time_hint(name: str, now_s: int) -> str:
 def _parse_seconds(text: str) -> int:
     """Parse a sum such as ``7 days + 1`` or ``1h30m``. Raises InvalidInput."""
     total_s = 0
+    text = re.sub(r"mins?\b", "m", text)  # as screens write minutes
     for term in text.replace(" ", "").replace("_", "").split("+"):
         found = _TERM.fullmatch(term)
         total_s += int(Decimal(found[1]) * TIME_UNITS[found[2] or "second"]) if found else parse_span(term) // SECOND

@@ -487,7 +487,7 @@ class TransactionViews:
         nonce = record.signed.transaction.nonce
         for other in get_index(self.world).get_sent(sender, nonce):
             if block := get_including_block(self.world, other, self.at_us, self.head):
-                return reasons.Replaced(nonce, other.id, block.height)
+                return reasons.Replaced(nonce, other.id, block.height, is_late=other.submitted_us < record.submitted_us)
         mempool, _ = self._read_sent(self._get_asked(record), sender)
         waiting = (*mempool.pending, *(queued.signed for queued in mempool.queued))
         rivals = (signed.id for signed in waiting if signed.transaction.nonce == nonce and signed.id != record.id)

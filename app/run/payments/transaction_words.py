@@ -390,12 +390,13 @@ def _describe_ending(reason: reasons.Ending) -> str:
     match reason:
         case reasons.NodeRefusal(_, message):
             return to_sentence(message)
-        case reasons.Replaced(nonce, rival, height):
+        case reasons.Replaced(nonce, rival, height, is_late):
             if rival is None:
                 return f"Its nonce, {nonce}, has already been used."
             if height is None:
                 return f"Transaction {shorten_hash(rival)} has the same nonce, {nonce}, and took its place."
-            return f"Transaction {shorten_hash(rival)} has the same nonce, {nonce}, and is in block #{height}."
+            which = "It came too late. The earlier transaction" if is_late else "Transaction"
+            return f"{which} {shorten_hash(rival)} has the same nonce, {nonce}, and is in block #{height}."
         case reasons.Expired(expiry_us):
             return f"No block included it within {format_span(expiry_us)}, so the mempools have dropped it."
         case reasons.Reverted(error, output):

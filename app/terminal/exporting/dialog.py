@@ -41,24 +41,28 @@ class ExportDialog(Dialog):
         self._stem = fit_name(name_run(session))
         self._proposed = self._propose(first)
         choices = [(f"{kind.noun} ({kind.suffix}): {kind.purpose}", kind.suffix) for kind in self._formats]
-        self._format = Field("format", "as", first.suffix, choices=choices)
-        self._notes = Field("notes", "notes", LEAVE_OUT, choices=NOTE_CHOICES)
-        self._file = Field("file", "file", self._proposed)
+        self._format_field = Field("format", "as", first.suffix, choices=choices)
+        self._notes_field = Field("notes", "notes", LEAVE_OUT, choices=NOTE_CHOICES)
+        self._file_field = Field("file", "file", self._proposed)
         self._offer_notes(first)
         lead = f"{LEAD} {OF_CLASS}" if session.simulation.world.tables.owners else LEAD
         title = f"Export “{clean(name_run(session), 40)}”"
-        super().__init__(Form(title, lead, [self._format, self._notes, self._file], "Export", self._export, width=90))
+        super().__init__(
+            Form(
+                title, lead, [self._format_field, self._notes_field, self._file_field], "Export", self._export, width=90
+            )
+        )
 
     def on_mount(self) -> None:
         """Follow the lists."""
-        for field in (self._format, self._notes):
+        for field in (self._format_field, self._notes_field):
             self.watch(field.control, "expanded", self._leave_list, init=False)
         super().on_mount()
 
     def _leave_list(self, is_open: bool) -> None:
         """After a choice, enter exports. It would otherwise open the list again."""
         if not is_open:
-            self.call_later(self._file.control.focus)
+            self.call_later(self._file_field.control.focus)
 
     def _propose(self, kind: Format) -> str:
         """Return the path of a new file. A browser chooses the folder itself."""
@@ -79,9 +83,9 @@ class ExportDialog(Dialog):
 
     def _offer_notes(self, kind: Format) -> None:
         """Ask about the notes of a format. A choice for one format doesn't count for the next."""
-        self._notes.display = bool(self._name_notes(kind))
-        if self._notes.control.value == INCLUDE:
-            self._notes.control.value = LEAVE_OUT
+        self._notes_field.display = bool(self._name_notes(kind))
+        if self._notes_field.control.value == INCLUDE:
+            self._notes_field.control.value = LEAVE_OUT
 
     @on(Select.Changed, "#format")
     def on_format_chosen(self, event: Select.Changed) -> None:
@@ -89,22 +93,22 @@ class ExportDialog(Dialog):
         kind = FORMATS[str(event.value)]
         self._offer_notes(kind)
         self.form.show_message("")
-        typed = str(self._file.control.value)
+        typed = str(self._file_field.control.value)
         stem, suffix = os.path.splitext(typed)
         if suffix.lower() not in FORMATS or suffix.lower() == kind.suffix:
             return
         if typed == self._proposed:
             self._proposed = self._propose(kind)
-            self._file.control.value = self._proposed
+            self._file_field.control.value = self._proposed
         else:
-            self._file.control.value = stem + kind.suffix
+            self._file_field.control.value = stem + kind.suffix
 
     @on(Input.Changed, "#file")
     def on_file_typed(self, event: Input.Changed) -> None:
         """Select the format whose suffix has been typed."""
         suffix = os.path.splitext(event.input.value.strip())[1].lower()
         if FORMATS.get(suffix) in self._formats:
-            self._format.control.value = suffix
+            self._format_field.control.value = suffix
 
     def _export(self, values: Values) -> Form | None:
         """Begin the export, or return the question whether to replace a file."""

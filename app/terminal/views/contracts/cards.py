@@ -16,6 +16,7 @@ from app.terminal.widgets.keys import build_key_link
 from app.views.contracts.briefs import CONTRACT_BRIEFS
 
 CARDS_KEY: Final = "C"
+CALL_KEY: Final = "u"
 TO_CARDS: Final = build_key_link(f"{CARDS_KEY} cards", CARDS_KEY)
 UNFINISHED: Final = "unfinished"
 

@@ -36,6 +36,7 @@ from app.terminal.views.contracts.about import AboutPanel
 from app.terminal.views.contracts.acting import Acting
 from app.terminal.views.contracts.authoring import Authoring
 from app.terminal.views.contracts.cards import (
+    CALL_KEY,
     CARDS_KEY,
     TO_CARDS,
     ContractCards,
@@ -92,7 +93,7 @@ class ContractsView(Panels, View):
     # The lists keep enter for themselves, but the menu's entry needs a key that works everywhere.
     BINDINGS = [
         *get_bindings("contracts"),
-        bind("enter,u", "call", "contracts.call", CALL),
+        bind(f"enter,{CALL_KEY}", "call", "contracts.call", CALL),
         bind(CARDS_KEY, "cards", "contracts.cards", "Set up a contract from a card"),
     ]
     BESIDE = (0, 0)

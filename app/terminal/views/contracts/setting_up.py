@@ -12,6 +12,7 @@ from textual.widget import Widget
 from app.base.storage.accounts import WalletAccount
 from app.terminal.shell.forms import FormButton
 from app.terminal.views.contracts.card_dialogs import PlanReview, ask
+from app.terminal.views.contracts.cards import CALL_KEY
 from app.terminal.views.contracts.proposing import Proposed, build_cast, fits_blocks, propose, rehearse
 from app.terminal.views.contracts.stage import StageButton, Staged
 from app.terminal.views.contracts.waiting import explain_wait
@@ -184,12 +185,20 @@ class SettingUp(Widget):
             self._watched -= {card}
         elif progress.is_done and self._is_on_main_chain(progress):
             self.setups.forget(card)
-            self.made |= {progress.deployed[card]}
-            self.post_message(self.Completed(progress.deployed[card], was_shown=self.shown == card))
-            if way_on := CARDS[card].way_on if is_in_view else "It is on the Contracts screen.":
-                self.app.show_notice(f"The {card} is set up. {way_on}", lasts_s=_READING_S)
+            contract = progress.deployed[CARDS[card].used_through or card]
+            self.made |= {contract}
+            self.post_message(self.Completed(contract, was_shown=self.shown == card))
+            self._announce(CARDS[card], is_in_view=is_in_view)
         else:
             self._watched |= {card}
+
+    def _announce(self, card: Card, *, is_in_view: bool) -> None:
+        """Say how to use a new contract, unless its picture is on screen."""
+        if not is_in_view:
+            self.app.show_notice(f"The {card.name} is set up. It is on the Contracts screen.", lasts_s=_READING_S)
+        elif card.way_on:
+            way = f"Press {CALL_KEY} for its functions. {card.way_on}"
+            self.app.show_notice(f"The {card.name} is set up. {way}", lasts_s=_READING_S)
 
     def _is_on_main_chain(self, progress: Progress) -> bool:
         return all(step.view is not None and step.view.in_network.block is not None for step in progress.steps)

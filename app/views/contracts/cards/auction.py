@@ -41,5 +41,5 @@ CARD: Final = Card(
     lead="The contract holds the deed of an item until the time is over. Then the highest bid wins it.",
     list_questions=_list_questions,
     list_steps=_list_steps,
-    way_on="To bid, open the Use tab, and call bid with the number 0 and some coins.",
+    way_on="To bid, call bid with the number 0 and some coins.",
 )

@@ -64,8 +64,9 @@ def _describe_state(live: LiveContract, cast: Cast) -> str:
     owner = cast.name(live.read("owner"))
     if left_s > 0:
         left = f"{left_s} s" if left_s < 60 else format_span(left_s * SECOND)
-        state = f"{cast.write_coins(missing)} to go" if missing > 0 else "the goal is reached"
-        return f"{state}. Pledging ends in {left}."
+        if missing > 0:
+            return f"{cast.write_coins(missing)} to go. Pledging ends in {left}."
+        return f"the goal is reached. In {left}, {owner} can collect."
     if live.read("claimed"):
         return f"funded, and paid out to {owner}."
     if missing <= 0:

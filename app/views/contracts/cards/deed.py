@@ -33,5 +33,5 @@ CARD: Final = Card(
     lead="Each deed is a numbered item with one owner, who can pass it on. Only you can issue more.",
     list_questions=_list_questions,
     list_steps=_list_steps,
-    way_on="In the Use tab, ownerOf says who has a deed, and transferFrom passes yours on.",
+    way_on="ownerOf says who has a deed, and transferFrom passes yours on.",
 )

@@ -115,6 +115,8 @@ class Card(NamedTuple):
     build_scene: Callable[[LiveContract, Cast], Scene] | None = None
     way_on: str = ""
     """How to use a contract that has no scene, once it is set up."""
+    used_through: str = ""
+    """The contract that people call, if that isn't the card's own."""
 
 
 def offer_step(title: str, step: Step, person: Address | None = None) -> Offer:

@@ -57,5 +57,6 @@ CARD: Final = Card(
     lead="The pool holds your new token and coins. Anyone can swap one for the other, and their ratio is the price.",
     list_questions=_list_questions,
     list_steps=_list_steps,
-    way_on="To swap, select the router and call swap_exact_in. Try names the approval that it needs.",
+    way_on="To swap, call the router's swap_exact_in. Try names the approval that it needs.",
+    used_through="router",
 )

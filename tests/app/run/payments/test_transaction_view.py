@@ -277,6 +277,17 @@ def test_a_replaced_payment_names_its_rival():
     assert payer.view(first).compute_change(PAYEE) == 0
 
 
+def test_a_speed_up_that_comes_too_late_says_so():
+    payer = Payer("tendermint")
+    first = payer.send(nonce=0)
+    payer.simulation.submit(c.SetLag(0, 5 * SECOND))
+    payer.run_until(lambda: payer.view(first).in_network.block is not None)
+    late = payer.send(nonce=0, tip=200)
+    payer.run(30)
+    assert payer.view(first).block is not None
+    assert describe_reason(payer.view(late).reason, payer.world).startswith("It came too late. The earlier transaction")
+
+
 def test_a_payment_expires_at_its_time():
     payer = Payer("proof-of-work", MANUAL, "ledger.expiry_us=60000000")
     payment = payer.send()

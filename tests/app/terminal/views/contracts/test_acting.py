@@ -81,13 +81,13 @@ async def test_a_reorg_takes_a_payment_out_of_the_picture_until_it_is_in_a_block
 
 async def test_a_crowdfunding_that_reaches_its_goal_is_collected(tmp_path):
     async with play_cards(tmp_path) as player:
-        await player.set_up("crowdfunding", span="3 minutes")
+        await player.set_up("crowdfunding", span="3 min 00 s")
         await player.take("Pledge")
         await player.run_until("3 CR to go")
         assert player.shows(r"in all +■+·+│ +5 CR")
         short_us = player.session.now_us
         await player.take("Omar pledges 4 CR")
-        await player.run_until("the goal is reached")
+        await player.run_until("the goal is reached. In .*, you can collect")
         assert player.read("total") == 9 * COIN
         assert player.shows(r"in all +■+│■+ +9 CR")
         await player.run_until("Collect 9 CR")
@@ -202,7 +202,6 @@ async def test_the_own_form_takes_units_and_answers_in_tokens(tmp_path):
 async def test_the_router_lists_its_amounts_in_their_tokens(tmp_path):
     async with play_cards(tmp_path, (160, 40)) as player:
         await player.set_up("pool", tokens="6.5")
-        player.view.choose(address=player.find("router").address)
         await player.see("add_liquidity(pool (contract), 6.5 USD, 3 WCR")
         await player.click("Calls")
         await player.see("gas", "6.5 USD, 3 WCR")

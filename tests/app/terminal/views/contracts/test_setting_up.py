@@ -1,6 +1,7 @@
 """Each card sets up a working contract: a prefilled form, one review, and then its transactions."""
 
 import re
+from functools import partial
 
 import pytest
 from textual.widgets import Input
@@ -46,7 +47,8 @@ def read_state(player, name):
             return player.read("is_open"), player.read("goal")
         case "vault":
             return list(player.read("get_owners")) == [you, omar, priya], player.read("threshold")
-    return player.read("reserve0"), player.read("reserve1"), player.read("balanceOf", you) > 0
+    read = partial(player.read, contract=player.find("pool"))
+    return read("reserve0"), read("reserve1"), read("balanceOf", you) > 0
 
 
 WORKING = {
@@ -82,6 +84,10 @@ async def test_enter_alone_sets_up_a_card_from_an_empty_home(tmp_path, name):
         fees = spent - {"vault": 10, "pool": 3}.get(name, 0)
         assert usual / 2 < fees <= most
         assert read_setups() == {}
+        if CARDS[name].way_on:
+            await player.see("Press u for its functions.")
+            await player.press("u")
+            assert player.view.query_one("#panel-use").has_focus_within
 
 
 async def test_the_mouse_alone_sets_up_a_card(tmp_path):
