@@ -133,3 +133,15 @@ async def test_a_recording_is_changed_in_a_copy_and_opens_at_any_caption(tmp_pat
         await player.click("3  00:")
         await player.until(lambda: name_screen(player.app) == read_location(shipped[-1]).screen)
         await player.until(lambda: player.session.cursor_us == shipped[-1].time_us)
+
+
+async def test_a_long_list_keeps_the_selected_caption_in_view(tmp_path):
+    async with play(tmp_path, (80, 24), scenario="quiet") as player:
+        await player.advance(1)
+        player.session.bookmarks.replace_all(Bookmark(number, f"Words {number}") for number in range(1, 31))
+        await open_list(player)
+        await player.see("30  00:00:00")
+        await player.press("up", "f8")
+        await player.see("Delete caption 29?")
+        await player.press("enter")
+        await player.see("29  00:00:00  any screen  Words 30")
