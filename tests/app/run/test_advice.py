@@ -78,7 +78,6 @@ async def test_advice_in_a_private_network_explains_how_to_get_access(home: Path
         await player.advance(30)
         await player.pay(BAKERY, "5")
         await player.press("enter")
-        await player.see("spreading")
-        await player.press("escape")
+        await player.see("pending")
         await player.advance_until(lambda: player.payments[0].state == "final")
         assert player.payments[0].amount == 5 * 10**9

@@ -47,6 +47,7 @@ NO_WORK = {
     "app/run/classes/poll_voters.py": {"write_whole", "unlink"},  # must not be kept
     "app/run/classes/record.py": LIST,  # changes nothing, but sets a damaged file aside
     "app/run/contracts/own_contracts.py": LIST,
+    "app/run/processes.py": {"open for writing"},  # the null device
     "app/run/saves/journal.py": {"ftruncate", "unlink"},  # half a line of its own, and a lock
     "app/run/snapshots/cache_seal.py": {"write_whole"},
     "app/run/snapshots/run_cache.py": {"write_whole", "unlink", "rmtree"},

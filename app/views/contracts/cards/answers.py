@@ -40,7 +40,7 @@ class Answers:
             return text
         raise refuse(field, "Fill in this field.")
 
-    def read_text(self, field: str, most_bytes: int) -> str:
+    def read_words(self, field: str, most_bytes: int) -> str:
         text = self._get(field)
         if len(text.encode()) > most_bytes:
             unit = "characters" if text.isascii() else "bytes, and each special letter takes several"

@@ -22,7 +22,7 @@ def _list_questions(cast: Cast) -> list[Question]:
 
 
 def _list_steps(answers: Answers) -> list[Step]:
-    item = answers.read_text("item", _ITEM_BYTES)
+    item = answers.read_words("item", _ITEM_BYTES)
     minimum = answers.read_coins("minimum")
     span_s = answers.read_span_s("span")
     terms = f"from {answers.cast.write_coins(minimum)}, for {format_span(span_s * SECOND)}"

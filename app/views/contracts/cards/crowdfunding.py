@@ -40,7 +40,7 @@ def _list_questions(cast: Cast) -> list[Question]:
 
 
 def _list_steps(answers: Answers) -> list[Step]:
-    title = answers.read_text("title", _TITLE_BYTES)
+    title = answers.read_words("title", _TITLE_BYTES)
     goal = answers.read_coins("goal")
     span_s = answers.read_span_s("span")
     cast = answers.cast

@@ -18,8 +18,8 @@ def _list_questions(cast: Cast) -> list[Question]:
 
 
 def _list_steps(answers: Answers) -> list[Step]:
-    name = answers.read_text("name", NAME_BYTES)
-    symbol = answers.read_text("symbol", SYMBOL_BYTES)
+    name = answers.read_words("name", NAME_BYTES)
+    symbol = answers.read_words("symbol", SYMBOL_BYTES)
     steps = [Step(f"Create the collection {name} ({symbol})", "deed", arguments=(name, symbol))]
     for number, owner in enumerate(answers.read_people("owners"), 1):
         words = f"Issue deed #{number} to {answers.cast.name_in_full(owner)}"

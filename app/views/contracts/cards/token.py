@@ -24,7 +24,7 @@ _USUAL_PAYMENT: Final = 5
 
 def read_token(answers: Answers, name: str) -> Token:
     """Return the token that a form's symbol defines."""
-    symbol = answers.read_text("symbol", SYMBOL_BYTES)
+    symbol = answers.read_words("symbol", SYMBOL_BYTES)
     if not symbol[0].isalpha() or not symbol.isalnum():
         raise refuse("symbol", "A symbol begins with a letter, and has only letters and digits, such as PZZ.")
     return Token(NOBODY, name or symbol, symbol, str(DECIMALS))
@@ -45,7 +45,7 @@ def _list_questions(cast: Cast) -> list[Question]:
 
 
 def _list_steps(answers: Answers) -> list[Step]:
-    token = read_token(answers, answers.read_text("name", NAME_BYTES))
+    token = read_token(answers, answers.read_words("name", NAME_BYTES))
     shares = answers.read_shares("holders", token)
     cast = answers.cast
     shown = distinguish_from_coin(token)

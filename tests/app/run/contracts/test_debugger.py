@@ -84,7 +84,7 @@ def test_contract_tables_describe_calls_and_events(world, contracts):
     texts = [calls.get_row(row)[3].text for row in reversed(range(calls.count))]
     assert texts[0] == "created"
     assert texts[1] == "start()"
-    assert "buy()" in texts
+    assert "buy() with 5 CR" in texts
     events = [event_table.get_row(row) for row in range(event_table.count)]
     assert events[-1][1].text == "Transfer"
     assert "receiver token sale" in " ".join(row[2].text for row in events)

@@ -66,8 +66,8 @@ async def program(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Cha
 
 async def test_a_key_acts_in_the_view_opened_by_the_previous_key(program: ChainroomApp) -> None:
     await burst(program, "15", "enter")
-    assert program.screen is program.home, "enter opened the page of a node"
-    assert program.home.get_view("contracts").has_focus_within
+    assert isinstance(program.screen, Dialog), "enter opened the page of a node"
+    assert program.get_view_name() == "contracts"
     await burst(program, "escape", "1", "slash", "n0x", "backspace", "3", "enter")
     assert isinstance(program.screen, NodePage)
     assert program.screen.node == 3
@@ -89,8 +89,7 @@ async def test_enter_deploys_a_card_even_before_the_next_frame(tmp_path: Path, m
         program.action_go("contracts")
         view.open_chosen()
         await wait_for_rest(program)
-        assert program.screen is program.home, "enter explained the card"
-        assert view.query_one("#panel-use").has_focus_within
+        assert "Your own token" in player.text, "enter explained the card"
 
 
 async def test_a_password_typed_twice_fills_two_fields(program: ChainroomApp) -> None:
