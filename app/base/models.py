@@ -185,6 +185,8 @@ class ChainPicture(NamedTuple):
     """Identifier of the block whose loss has undone the user's payment."""
     height: int = 0
     """That of the chain's newest block, which need not be among ``blocks``."""
+    whose: str = "yours"
+    """What the legend calls the marked transactions."""
 
 
 class Column(NamedTuple):

@@ -77,7 +77,8 @@ class LiveStrip(BlockStrip):
                 followers=list_followers(world, at_us) if node is None else (),
                 intake=build_intake(world, watched, at_us, mine),
             )
-        self.show(picture._replace(height=head.height))
+        whose = "the author's" if addresses and self.app.shows_author else "yours"
+        self.show(picture._replace(height=head.height, whose=whose))
 
     def _read_contest(self, known: KnownChain, middle: int) -> object:
         """Return the status of each known block that is shown beside the chain."""

@@ -175,6 +175,11 @@ class Program(BaseApp):
         return ()
 
     @property
+    def shows_author(self) -> bool:
+        """Whether ``own_addresses`` has the account of the captions' author."""
+        return False
+
+    @property
     def cursor_position(self) -> Offset:
         """Position of the terminal's cursor: in the focused field, otherwise on the selection."""
         if not self.screen_stack:

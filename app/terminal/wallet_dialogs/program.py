@@ -142,6 +142,10 @@ class WalletProgram(Program):
             return (lent.address,)
         return tuple(account.address for account in self.wallets.get_all() if not account.is_watch_only)
 
+    @property
+    def shows_author(self) -> bool:
+        return self.authors_account is not None
+
     @abstractmethod
     def get_view(self, name: str = "") -> View | None:
         """Return a numbered view; by default, the visible one."""

@@ -24,7 +24,7 @@ RECENT_HEIGHTS: Final = 6
 """Until the chain is so much longer, the beginning of a lost branch of several blocks stays in view."""
 LEGEND: Final = (
     (DOT, "muted", "a transaction"),
-    (PAYMENT, "payment", "yours"),
+    (PAYMENT, "payment", "{whose}"),
     (FINAL, "final", "final"),
     (RIVAL, "stale", "not on the chain"),
     ("┄", "muted", "to come"),
@@ -327,6 +327,7 @@ class StripPainter:
             canvas.put(1, y, f"▼ {plural(hidden_lanes, 'more branch', 'more branches')}", "pending")
         else:
             x = 1
-            for mark, pen, meaning in LEGEND:
+            for mark, pen, template in LEGEND:
+                meaning = template.format(whose=self._picture.whose)
                 if x + len(meaning) + 2 <= canvas.width:
                     x = canvas.put(canvas.put(x, y, mark, pen) + 1, y, meaning, "muted") + 3

@@ -207,11 +207,13 @@ async def test_an_authors_account_is_only_shown_and_leaves_with_her_captions(sta
             await pilot.press("pagedown")
             assert f"{name} · read-only" in app.get_text()
             assert encode_address(faucet) in app.get_text()
+        assert "◆ the author's" in app.get_text()
         await pilot.press("s")
         assert "only view it" in app.notices[-1]
         assert len(app.wallets.accounts) == 1
         await pilot.press("f")
         assert "Throwaway · unlocked" in app.get_text()
+        assert app.get_view("wallet").strip.picture.whose == "yours"  # a notice has the legend's row
 
 
 async def test_a_caption_does_not_give_away_an_account_that_plays_no_part(start_still: Any) -> None:
