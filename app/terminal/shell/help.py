@@ -38,9 +38,10 @@ ABOUT = {
     "NetworkView": "This screen shows the nodes, the messages between them, and the selected node's view.",
     "NodePanel": "This panel shows one node's head, hash rate, mempool, peers, rewards and latest events.",
     "LiveStrip": (
-        "The chain grows to the right. A dot is a transaction, and ◆ marks one of yours. ★ marks a block that you have "
-        "mined. ✔ marks a final block, and ′ one that is not on the chain. Dashed boxes are upcoming blocks. Parallel "
-        "rows show a fork, and letters distinguish blocks at the same height."
+        "The chain grows to the right. A dot is a transaction. ◆ marks one of yours, or the author's while you follow "
+        "their captions. ★ marks a block that you have mined. ✔ marks a final block, and ′ one that is not on the "
+        "chain. Dashed boxes are upcoming blocks. Parallel rows show a fork, and letters distinguish blocks at the "
+        "same height."
     ),
     "TransportBar": (
         "These are the playback controls. Every screen shows the run at the timeline's cursor. Marks: ◇ fork, ✕ "
