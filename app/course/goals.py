@@ -8,6 +8,7 @@ evaluates it again in a re-executed run.
 import re
 from annotationlib import Format
 from collections.abc import Callable, Mapping
+from functools import cache
 from inspect import Parameter, signature
 from typing import Final
 
@@ -39,6 +40,7 @@ GOALS: Final[Mapping[str, Callable[..., str]]] = {
 }
 
 
+@cache
 def _get_parameters(name: str) -> Mapping[str, Parameter]:
     return signature(GOALS[name], annotation_format=Format.FORWARDREF).parameters
 

@@ -346,9 +346,16 @@ def find_people(world: World, text: str) -> str:
 
     Participants come first. The names that the scenario gives to nodes also count without the ``@``.
     """
-    for node, owner in sorted(world.tables.owners.items(), key=lambda entry: -len(entry[1].name)):
-        for mark, form in ("=@", f"={node}"), ("@", f"n{node:02d}"):
-            text = re.sub(rf"{mark}{re.escape(owner.name)}(?!\w)", form, text, flags=re.IGNORECASE)
+    owners = sorted(world.tables.owners.items(), key=lambda entry: -len(entry[1].name))
+
+    def write_node(found: re.Match[str]) -> str:
+        assert found.lastindex is not None
+        node, _ = owners[found.lastindex - 1]
+        return f"={node}" if found[0].startswith("=") else f"n{node:02d}"
+
+    if owners:  # one pattern for all, since Python keeps only a few hundred compiled
+        choices = "|".join(f"({re.escape(owner.name)})" for _, owner in owners)
+        text = re.sub(rf"=?@(?:{choices})(?!\w)", write_node, text, flags=re.IGNORECASE)
     for names in list_typed_names(world):
         text = write_ids(text, names)
     return text

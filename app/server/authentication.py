@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Collection, Coroutine
 from contextlib import suppress
 from pathlib import Path
-from typing import Annotated, Any, Final, Literal, NamedTuple, get_args
+from typing import Any, Final, Literal, NamedTuple, get_args
 from urllib.parse import parse_qsl, urlencode
 
 from fastapi import Depends, HTTPException
@@ -34,6 +34,7 @@ DEV_BODY_LIMIT_BYTES: Final = 16 * 1024 * 1024
 HEALTH: Final = ("/healthz", "/readyz")
 """Paths that accept any host name, since orchestrators use the container's address."""
 _IS_COUNTED: Final = "chainroom.is_counted"
+_GRANT: Final = "chainroom.grant"
 
 
 class Grant(NamedTuple):
@@ -127,12 +128,13 @@ def read_grant(connection: HTTPConnection) -> Grant | None:
 
 async def find_grant(connection: HTTPConnection) -> Grant:
     """Return the grant of a request's token, and count the request. Raises HTTPException."""
-    grant = read_grant(connection)
+    grant: Grant | None = connection.scope.get(_GRANT) or read_grant(connection)
     if grant is None and read_token(connection):
         raise HTTPException(403, "This token belongs to another class.")
     if grant is None:
         raise HTTPException(401, "This needs a valid token.", {"WWW-Authenticate": "Bearer"})
     count_request(connection, grant)
+    connection.scope[_GRANT] = grant
     return grant
 
 
@@ -147,15 +149,21 @@ def count_request(connection: HTTPConnection, grant: Grant) -> None:
         )
 
 
-def allow(role: Role) -> Callable[[Grant, HTTPConnection], Coroutine[Any, Any, Grant]]:
+async def check_role(connection: HTTPConnection, role: Role) -> Grant:
+    """Return the grant of a request that has a role, or one above it. Raises HTTPException."""
+    grant = await find_grant(connection)
+    if ROLES.index(grant.role) >= ROLES.index(role):
+        return grant
+    if grant != read_token(connection):
+        raise HTTPException(403, "You are no longer in the class, so nothing was done.")
+    raise HTTPException(403, f"This needs the role {role}, but the token has the role {grant.role}.")
+
+
+def allow(role: Role) -> Callable[[HTTPConnection], Coroutine[Any, Any, Grant]]:
     """Return a dependency that allows a role and those above it."""
 
-    async def check(grant: Annotated[Grant, Depends(find_grant)], connection: HTTPConnection) -> Grant:
-        if ROLES.index(grant.role) >= ROLES.index(role):
-            return grant
-        if grant != read_token(connection):
-            raise HTTPException(403, "You are no longer in the class, so nothing was done.")
-        raise HTTPException(403, f"This needs the role {role}, but the token has the role {grant.role}.")
+    async def check(connection: HTTPConnection) -> Grant:
+        return await check_role(connection, role)
 
     return check
 

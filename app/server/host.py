@@ -85,6 +85,8 @@ class SessionHost:
         self._ticked = asyncio.Event()
         self._noted_s = 0.0
         self._is_run_due = False
+        self.change_count = 0
+        """How many changes have been handed over for storing."""
 
     @property
     def problem(self) -> str:
@@ -241,6 +243,7 @@ class SessionHost:
 
         Without ``has_run``, only the record has changed, which spares a write.
         """
+        self.change_count += 1
         await self.settle()
         self._is_run_due |= has_run
         if self.is_lasting:

@@ -10,6 +10,7 @@ import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from functools import cached_property
+from operator import attrgetter
 from typing import Final, NamedTuple
 
 from starlette.responses import Response
@@ -97,12 +98,19 @@ class Press:
 class _History:
     """The presses of one token, by key."""
 
+    grant: Grant
     forgotten_ms: int
     """Presses that were made up to this time may be missing."""
     running: dict[bytes, Press] = field(default_factory=dict)
     answered: dict[bytes, Press] = field(default_factory=dict)
     """In the order of their responses."""
     size_bytes: int = 0
+
+    def choose_to_forget(self, now_ms: int) -> Press:
+        """Return the oldest press, but spare those that a page may still repeat: a hall's taps would crowd them out."""
+        answered = self.answered.values()
+        spare = (press for press in answered if press.stamp is None or now_ms - press.answered_ms >= PATIENCE_MS)
+        return next(spare, None) or next(iter(answered))
 
     def list_overtaking(self, press: Press, pressed_ms: int) -> list[Press]:
         """Return the presses on the same subject that were made later, and have not been refused."""
@@ -134,7 +142,7 @@ class Presses:
 
     async def carry_out(self, grant: Grant, press: Press, work: Callable[[], Awaitable[Response]]) -> None:
         """Give a new press its response: that of the work, or a refusal."""
-        history = self._histories.setdefault(grant, _History(self._forgotten_ms))
+        history = self._histories.setdefault(grant, _History(grant, self._forgotten_ms))
         rivals = [other for other in history.running.values() if press.shares_subject(other)]
         history.running[press.key] = press
         arrived_ms = self.clock.read_ms()
@@ -172,12 +180,13 @@ class Presses:
             self._forget_one()
 
     def _forget_one(self) -> None:
-        """Forget the oldest press of the token that takes most memory, so that a flood harms only its sender."""
-        grant, history = max(self._histories.items(), key=lambda entry: entry[1].size_bytes)
-        oldest = history.answered.pop(next(iter(history.answered)))
-        history.forgotten_ms = oldest.answered_ms
+        """Forget a press of the token that takes most memory, so that a flood harms only its sender."""
+        history = max(self._histories.values(), key=attrgetter("size_bytes"))
+        oldest = history.answered.pop(history.choose_to_forget(self.clock.read_ms()).key)
+        if oldest.stamp is not None:
+            history.forgotten_ms = max(history.forgotten_ms, oldest.answered_ms)
         history.size_bytes -= oldest.size_bytes
         self._size_bytes -= oldest.size_bytes
         if not (history.answered or history.running):
             self._forgotten_ms = max(self._forgotten_ms, history.forgotten_ms)
-            del self._histories[grant]
+            del self._histories[history.grant]

@@ -55,13 +55,19 @@ def is_payout(action: Action) -> bool:
 
 
 def list_payments(
-    world: World, now_us: TimeUs, node: int, address: Address, *, has_messages: bool = True
+    world: World,
+    now_us: TimeUs,
+    node: int,
+    address: Address,
+    *,
+    has_messages: bool = True,
+    network: TransactionViews | None = None,
 ) -> list[PaymentModel]:
     """Return the recent payments of an address as a node sees them, newest first.
 
     Of a pool's frequent payments, only the newest is listed.
     """
-    views = TransactionViews(world, now_us, NodeId(node))
+    views = TransactionViews(world, now_us, NodeId(node), network)
     holders = Holders(world)
     refused = (
         refused for refused in list_refused(world, now_us) if (refused.signed.sender, refused.origin) == (address, node)

@@ -22,7 +22,8 @@ Simplifications: A transaction dropped from a full mempool returns once there is
 submission and in execution, not here.
 """
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from functools import cache, lru_cache
 
 import msgspec
 
@@ -102,7 +103,7 @@ def compute_mempool(
 
     ``entries`` are (time of arrival, transaction), in order of arrival. Those after ``now_us`` are ignored.
     """
-    state = ledger.state(head)
+    get_account = _remember_accounts(ledger.state(head))
     parameters = ledger.parameters
     oldest_us = now_us - parameters.expiry_us
     senders: dict[Address, list[_Entry]] = {}
@@ -112,8 +113,14 @@ def compute_mempool(
     pool = _Pool(ledger.next_base_fee(head), parameters)
     for sender, arrived in senders.items():
         spend(PENDING_WORK * len(arrived))
-        pool.add_sender(state.get_account(sender), arrived)
+        pool.add_sender(get_account(sender), arrived)
     return pool.finish()
+
+
+@lru_cache(maxsize=4)
+def _remember_accounts(state: State) -> Callable[[Address], AccountState]:
+    """Return a faster ``get_account``. Many nodes have the same head, and nearly the same senders."""
+    return cache(state.get_account)
 
 
 _Entry = tuple[int, SignedTransaction]

@@ -44,8 +44,9 @@ class LinkEffects:
     def separate(self, fault: ActiveFault) -> None:
         """Close the links of a fault, and split the network into its sides."""
         self.closed |= fault.links
-        _, labels = np.unique([self.sides, fault.sides], axis=1, return_inverse=True)
-        self.sides = labels.reshape(-1)
+        _, new_sides = np.unique(fault.sides, return_inverse=True)
+        pairs = self.sides.astype(np.int64) * len(new_sides) + new_sides  # NumPy sorts rows far more slowly
+        _, self.sides = np.unique(pairs, return_inverse=True)
 
 
 class Fault(FaultCommand, frozen=True):

@@ -1,124 +1,262 @@
-"""The server's load with 200 students mining: python tests/bench/bench_class.py [PEOPLE] [SECONDS].
+"""The server's load in each scene of a class: python -m tests.bench.bench_class [PEOPLE ...]. Needs Linux.
 
-Starts its own server on the loopback address. As real pages do, each asks for its state and sends its taps every two
-seconds. All tap as fast as counts, half of them in pools. The projector and the teacher's page are open, too.
+Starts its own server on the loopback address, and takes one class through all scenes. The phones, the projector and the
+teacher's page send what the real pages do. While mining, all tap as fast as counts, half of them in pools. In other
+scenes, each student presses what there is to press once in half a minute.
+
+With --beside, another installation's class first mines, and each scene's load is also given as a ratio to that.
 """
 
+import argparse
 import asyncio
-import json
 import os
+import random
 import re
 import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path
-
-import httpx2
+from statistics import quantiles
+from typing import Any, NamedTuple
 
 from app.server.classroom.pools import POOLS
-from app.server.classroom.race import TAPS_PER_S
+from tests.bench.class_pages import PHONE_POLL_S, Page, Phone, Press, Screen
 
-EVERY_S = 2.0
 WARM_UP_S = 8.0
+PRESS_EVERY_S = 30.0
+FIRST_NAMES = ["Amara", "Bao", "Chiara", "Dmitri", "Elif", "Femi", "Greta", "Hamid", "Inés", "Jun", "Kwame", "Lucía"]
+SURNAMES = ["Abara", "Brandt", "Costa", "Dubois", "Eriksen", "Fischer", "García", "Haddad", "Ito", "Jansen", "Kowalski"]
+SURNAMES += ["Larsen", "Moreau", "Novak", "Okafor", "Petrov", "Quinn", "Rossi", "Singh", "Tanaka", "Ueda", "Varga"]
+SURNAMES += ["Weber", "Xu", "Yilmaz", "Zhou", "Mbeki", "Nguyen", "Silva", "Park", "Khan", "Meyer", "Sato", "Cruz"]
+chance = random.Random(23)
 
 
-def read_processor_s(process: int) -> float:
-    """Return the processor time that a process has used (Linux only)."""
-    fields = Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()
-    return sum(map(int, fields[11:13])) / os.sysconf("SC_CLK_TCK")
+async def pay(phone: Phone) -> Any:
+    payment = {"to": chance.choice(phone.seen["people"]), "amount": "0.5"}
+    for _ in ("recipient", "amount", "before signing"):
+        await phone.send("POST /class/me/previews", payment)
+    return await phone.send("POST /class/me/payments", payment | {"memo": "lunch"})
 
 
-class Page:
-    """Sends requests as a browser does, without a client library: 200 clients would mainly measure themselves."""
-
-    def __init__(self, url: str, token: str) -> None:
-        self._address = url.removeprefix("http://")
-        self._head = f"Host: {self._address}\r\nAuthorization: Bearer {token}\r\nContent-Type: application/json"
-        self.took_ms = list[float]()
-        self.wins = 0
-
-    async def repeat(
-        self, route: str, *, after_s: float, until_s: float, body: str = "", every_s: float = EVERY_S
-    ) -> None:
-        """Keep sending a request, on a connection of its own."""
-        await asyncio.sleep(after_s)
-        method, path = route.split()
-        request = f"{method} /api/v1{path} HTTP/1.1\r\n{self._head}\r\nContent-Length: {len(body)}\r\n\r\n{body}"
-        reader, writer = await asyncio.open_connection(*self._address.split(":"))
-        while (now_s := time.monotonic()) < until_s:
-            writer.write(request.encode())
-            head = await reader.readuntil(b"\r\n\r\n")
-            content = await reader.readexactly(int(head.lower().partition(b"content-length: ")[2].split()[0]))
-            assert b" 200 " in head, content
-            self.wins += b'"has_won":true' in content
-            self.took_ms.append(1000 * (time.monotonic() - now_s))
-            await asyncio.sleep(now_s + every_s - time.monotonic())
-        writer.close()
+async def answer(phone: Phone) -> Any:
+    return await phone.send("POST /class/me/vote", {"answer": chance.randrange(2), "id": phone.seen["question"]["id"]})
 
 
-def join(url: str, code: str, people: int) -> list[Page]:
-    """Let people join, and every second one choose a pool."""
-    pages = []
-    with httpx2.Client(base_url=f"{url}/api/v1", timeout=60) as client:
-        for number in range(people):
-            token = client.post("/join", json={"code": code, "name": f"Pupil {number}"}).raise_for_status().json()
-            pool = {"name": POOLS[number % 3] if number % 2 else ""}
-            client.put("/class/me/pool", json=pool, headers={"Authorization": f"Bearer {token}"}).raise_for_status()
-            pages.append(Page(url, token))
-    return pages
+async def judge_bait(phone: Phone) -> Any:
+    return await phone.send("POST /class/me/bait", {"signs": chance.random() < 0.3, "id": phone.seen["bait"]["id"]})
 
 
-async def measure(students: list[Page], teacher: Page, seconds: float, server: int) -> str:
-    """Let all pages run, and describe the result. The load counts only if nearly all answers that are due have come."""
-    until_s = time.monotonic() + WARM_UP_S + seconds
-    taps = json.dumps({"count": round(TAPS_PER_S * EVERY_S)})
-    loops = [teacher.repeat("GET /class/screen", after_s=0, until_s=until_s, every_s=1)]
-    loops += [teacher.repeat(f"GET {path}", after_s=0, until_s=until_s) for path in ("/class", "/class/controls")]
-    for number, page in enumerate(students):
-        after_s = EVERY_S * number / len(students)
-        loops.append(page.repeat("GET /class/me", after_s=after_s, until_s=until_s))
-        loops.append(page.repeat("POST /class/me/taps", after_s=after_s * 7.3 % EVERY_S, until_s=until_s, body=taps))
-    running = asyncio.gather(*loops)
-    await asyncio.sleep(WARM_UP_S)
-    for page in students:
-        page.took_ms = []
-        page.wins = 0
-    begun_s = time.monotonic()
-    used_s = read_processor_s(server)
-    await asyncio.sleep(until_s - begun_s)
-    used_s = read_processor_s(server) - used_s
-    wall_s = time.monotonic() - begun_s
-    took_ms = sorted(took for page in students for took in page.took_ms)
-    await running
-    middle, late = (took_ms[int(share * len(took_ms))] for share in (0.5, 0.99))
-    blocks = sum(page.wins for page in students)
-    times = f"median {middle:.0f} ms, 99 % within {late:.0f} ms"
-    due = round(2 * len(students) * wall_s / EVERY_S)
-    load = f"the server used {used_s / wall_s:.2f} cores, {1000 * used_s / len(took_ms):.1f} ms per answer"
-    return f"{len(took_ms)} of {due} answers, {blocks} blocks: {times}; {load}"
+async def strike(phone: Phone) -> Any:
+    rival = chance.choice(phone.seen["game"]["rivals"])
+    fault = chance.choice([*phone.seen["game"]["prices"]]).replace("half", f"@{rival}")
+    return await phone.send("POST /class/me/strikes", {"text": f"{fault} for 1m"})
 
 
-def main() -> None:
-    """Measure, and print a line."""
-    people = int(sys.argv[1]) if len(sys.argv) > 1 else 200
-    seconds = int(sys.argv[2]) if len(sys.argv) > 2 else 20
+async def vote(phone: Phone) -> Any:
+    values = {field["key"]: chance.choice(field["keys"]) for field in phone.seen["decision_form"]["inputs"]}
+    return await phone.send("PUT /class/me/ballot", {"number": phone.seen["vote"]["number"], "values": values})
+
+
+async def take_step(phone: Phone) -> Any:
+    if phone.seen["step_form"] is None:
+        return None
+    values = {"to": chance.choice(phone.seen["people"]), "amount": "1"}
+    return await phone.send("POST /class/me/step", {"values": values})
+
+
+class Scene(NamedTuple):
+    """What the class is doing."""
+
+    name: str
+    part: str = ""
+    """Its part of a plan. The first scenes have no plan, so phones show all controls."""
+    press: Press | None = None
+    is_mining: bool = False
+    goes_on: int = 0
+    """How often the teacher presses “Next” first."""
+
+
+SCENES = (
+    Scene("mining", is_mining=True),
+    Scene("lobby", 'scene = "lobby"'),
+    Scene("paying", 'scene = "chain"', pay),
+    Scene("mining and paying", 'scene = "mining"', pay, is_mining=True),
+    Scene("question", 'ask = "Who can take a payment back?"\nanswers = ["The bank", "Nobody"]\nright = 2', answer),
+    Scene("drill", 'drill = "bonus"', judge_bait),
+    Scene("heading", 'heading = "A short break"'),
+    Scene("lesson: a vote on a figure", 'lesson = "gossip"', vote, goes_on=1),
+    Scene("lesson: a step for each", 'lesson = "your-first-payment"', take_step, goes_on=1),
+    Scene("war game", 'scene = "war-game"', strike),
+    Scene("podium", 'scene = "podium"'),
+    Scene("thief", 'scene = "thief"'),
+)
+
+
+class Server(NamedTuple):
+    """A class that is being served."""
+
+    url: str
+    code: str
+    token: str
+    process: int
+
+    def read_processor_s(self) -> float:
+        """Return the processor time that it has used."""
+        fields = Path(f"/proc/{self.process}/stat").read_text().rpartition(")")[2].split()
+        return sum(map(int, fields[11:13])) / os.sysconf("SC_CLK_TCK")
+
+
+class Load(NamedTuple):
+    """What a scene has cost."""
+
+    cores: float
+    requests_per_s: float
+    megabits_per_s: float
+    median_ms: float
+    late_ms: float
+    presses: int
+
+
+@contextmanager
+def serve(python: str, people: int) -> Iterator[Server]:
+    """Run the class server of a Python's installation."""
+    command = [python, "-m", "app", "serve", "--class", "--address", "127.0.0.1", "--port", "0", "--seed", "23"]
+    command += ["--set", f"network.nodes={people}"]
     with tempfile.TemporaryDirectory() as home:
-        command = [sys.executable, "-m", "app", "serve", "--class", "--address", "127.0.0.1", "--port", "0"]
-        command += ["--set", f"network.nodes={people}"]
         environment = {**os.environ, "CHAINROOM_HOME": home}
-        with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, text=True) as server:
+        with subprocess.Popen(command, cwd=home, env=environment, stdout=subprocess.PIPE, text=True) as server:
             assert server.stdout is not None
             lines = iter(server.stdout.readline, "")
-            found = next(filter(None, (re.search(r"Join at (\S+) with the code (\w+)", line) for line in lines)))
             try:
+                found = next(filter(None, (re.search(r"Join at (\S+) with the code (\w+)", line) for line in lines)))
                 link = next(line for line in lines if "token=" in line)
-                teacher = Page(found[1], link.partition("token=")[2].strip())
-                result = asyncio.run(measure(join(found[1], found[2], people), teacher, seconds, server.pid))
+                yield Server(found[1], found[2], link.partition("token=")[2].strip(), server.pid)
             finally:
                 server.terminate()
-    print(f"{people} people mining, {result}")
+
+
+async def join(server: Server, people: int) -> list[Phone]:
+    """Let people join and get their coins. Every second one chooses a pool."""
+    names = [f"{first} {last}" for last in SURNAMES for first in FIRST_NAMES]
+    entrance = Page(server.url, "none")
+    phones = []
+    for number in range(people):
+        name = names[number] if number < len(names) else f"Student {number}"
+        phone = Phone(server.url, await entrance.send("POST /join", {"code": server.code, "name": name}))
+        assert await phone.send("PUT /class/me/pool", {"name": POOLS[number % 3] if number % 2 else ""})
+        phones.append(phone)
+    teacher = Page(server.url, server.token)
+    while (await phones[-1].send("GET /class/me"))["coins"] == "0 CR":
+        await asyncio.sleep(1)
+        await teacher.send("POST /run/actions", {"text": "mine-block node=0"})
+    entrance.close()
+    teacher.close()
+    return phones
+
+
+async def begin(scene: Scene, teacher: Screen) -> None:
+    if scene.part:
+        plan = {"name": "hall.toml", "text": f'title = "A full hall"\n[[part]]\n{scene.part}\n'}
+        assert await teacher.send("PUT /class/plan", plan), scene.name
+    for _ in range(scene.goes_on):
+        button = (await teacher.send("GET /class"))["next"]
+        assert await teacher.send("POST /class/next", {"key": button["key"]}), scene.name
+
+
+async def keep_pressing(phone: Phone, press: Press, followed: list[Phone]) -> None:
+    await asyncio.sleep(chance.uniform(0, PRESS_EVERY_S))
+    while True:
+        if await press(phone):
+            followed.append(phone)
+        await phone.load()
+        await asyncio.sleep(PRESS_EVERY_S)
+
+
+async def measure(server: Server, phones: list[Phone], scene: Scene, seconds: float) -> Load:
+    """Begin a scene, and let all pages run."""
+    teacher = Screen(server.url, server.token)
+    await begin(scene, teacher)
+    for phone in phones:
+        await phone.load()
+        phone.is_tapping = scene.is_mining
+    projector = Screen(server.url, server.token)
+    followed = list[Phone]()
+    loops = [teacher.follow("/class", "/class/controls"), projector.follow("/class/screen")]
+    loops += [phone.follow(PHONE_POLL_S * number / len(phones)) for number, phone in enumerate(phones)]
+    if scene.press is not None:
+        loops += [keep_pressing(phone, scene.press, followed) for phone in phones]
+    async with asyncio.TaskGroup() as group:
+        tasks = [group.create_task(loop) for loop in loops]
+        await asyncio.sleep(WARM_UP_S)
+        load = await observe(server, phones, followed, seconds)
+        for task in tasks:
+            task.cancel()
+    for page in (teacher, projector, *phones):
+        page.close()
+    return load
+
+
+async def observe(server: Server, phones: list[Phone], followed: list[Phone], seconds: float) -> Load:
+    followed.clear()
+    for phone in phones:
+        phone.took_ms = []
+        phone.received_bytes = 0
+    begun_s = time.monotonic()
+    used_s = server.read_processor_s()
+    await asyncio.sleep(seconds)
+    used_s = server.read_processor_s() - used_s
+    wall_s = time.monotonic() - begun_s
+    took_ms = [took for phone in phones for took in phone.took_ms]
+    percentiles = quantiles(took_ms, n=100, method="inclusive")
+    return Load(
+        cores=used_s / wall_s,
+        requests_per_s=len(took_ms) / wall_s,
+        megabits_per_s=8e-6 * sum(phone.received_bytes for phone in phones) / wall_s,
+        median_ms=percentiles[49],
+        late_ms=percentiles[98],
+        presses=len(followed),
+    )
+
+
+def print_cells(*cells: object) -> None:
+    print(f"| {' | '.join(map(str, cells))} |", flush=True)
+
+
+async def time_scenes(python: str, people: int, scenes: Sequence[Scene], seconds: float, base: Load | None) -> Load:
+    """Print a line for each scene, and return the load of the last one."""
+    with serve(python, people) as server:
+        phones = await join(server, people)
+        for scene in scenes:
+            load = await measure(server, phones, scene, seconds)
+            ratio = "" if base is None else f"{load.cores / base.cores:.2f}"
+            traffic = f"{load.requests_per_s:.0f}", f"{load.megabits_per_s:.1f}", load.presses
+            waits = f"{load.median_ms:.0f}", f"{load.late_ms:.0f}"
+            print_cells(people, scene.name, f"{load.cores:.2f}", ratio, *traffic, *waits)
+    return load
+
+
+async def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
+    parser.add_argument("people", nargs="*", type=int, default=[30, 300], metavar="PEOPLE")
+    parser.add_argument("--seconds", type=float, default=20, help="for which each scene is measured")
+    parser.add_argument("--scene", action="append", choices=[scene.name for scene in SCENES], help="only this one")
+    parser.add_argument("--beside", metavar="PYTHON", help="the Python of another installation")
+    options = parser.parse_args()
+    scenes = [scene for scene in SCENES if scene.name in (options.scene or [scene.name])]
+    titles = ["students", "scene", "cores", "÷ mining beside", "requests/s", "Mbit/s", "presses"]
+    titles += ["median wait, ms", "99 % within, ms"]
+    print_cells(*titles)
+    print_cells(*("---" for _ in titles))
+    for people in options.people:
+        base = None
+        if options.beside:
+            beside = SCENES[0]._replace(name="mining beside")
+            base = await time_scenes(options.beside, people, [beside], options.seconds, None)
+        await time_scenes(sys.executable, people, scenes, options.seconds, base)
 
 
 if __name__ == "__main__":
-    main()
+    asyncio.run(main())

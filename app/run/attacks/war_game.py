@@ -94,9 +94,10 @@ def _compute_scores(world: World, at_us: int) -> list[Score]:
     return [Score(name, points[team], game.coins - spent[team]) for team, name in enumerate(TEAMS[: game.teams], 1)]
 
 
-def is_off(world: World, node: int, at_us: int) -> bool:
-    """Return whether a node lacks a block that has had time to reach all nodes."""
-    return bool(world.get_canonical(TimeUs(at_us - GRACE_US)).known_us[node] > at_us)
+def find_off(world: World, at_us: int) -> set[int]:
+    """Return the nodes that lack a block that has had time to reach all of them."""
+    due = world.get_canonical(TimeUs(at_us - GRACE_US))
+    return set(np.flatnonzero(due.known_us > at_us).tolist())
 
 
 def describe_winner(world: World, end_us: int) -> str:

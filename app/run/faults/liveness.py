@@ -28,6 +28,7 @@ from chain.units import TimeUs
 
 SAFE_SHARE: Final = Fraction(2, 3)
 """Where every side of a partition makes blocks, one with more than this share can count on its branch to win."""
+_Outage = TooFewValidators | Partitioned | Halted
 
 
 def get_interval_us(world: World) -> int | None:
@@ -67,6 +68,8 @@ class Liveness:
         self._running = [node for node in self.holdings if world.network.links.is_online(node, at_us)]
         self._shared = find_shared_keys(world, at_us) if shared is None else shared
         self.silent = find_silent(world, at_us)
+        self._outages: dict[tuple[int | None, bool], _Outage | None] = {}
+        """By side, and by whether finality is meant."""
 
     @cached_property
     def _missing(self) -> set[int]:
@@ -79,6 +82,7 @@ class Liveness:
     def leave_out(self, nodes: Iterable[int]) -> None:
         """Count the votes of some more nodes as missing."""
         self._missing.update(nodes)
+        self._outages.clear()
 
     def find_strongest(self, is_candidate: npt.NDArray[np.bool_] | None = None) -> int | None:
         """Return a running node, of the candidates or of all, on the side that holds most. None if all are off."""
@@ -93,14 +97,20 @@ class Liveness:
 
     def is_connected(self, node: int, other: int) -> bool:
         """Return whether two nodes are on the same side."""
-        return bool(self._groups[node] == self._groups[other])
+        return bool(self._groups.item(node) == self._groups.item(other))
 
     def is_any_connected(self, node: int, is_candidate: npt.NDArray[np.bool_]) -> bool:
         """Return whether one of the candidates is on a node's side."""
         return bool((self._groups[is_candidate] == self._groups[node]).any())
 
-    def find_outage(self, node: int | None, *, is_for_finality: bool) -> TooFewValidators | Partitioned | Halted | None:
+    def find_outage(self, node: int | None, *, is_for_finality: bool) -> _Outage | None:
         """Return what keeps the side of a running node from a block that lasts, or from finality."""
+        side = None if node is None else self._groups.item(node)
+        if (side, is_for_finality) not in self._outages:
+            self._outages[side, is_for_finality] = self._compute_outage(node, is_for_finality=is_for_finality)
+        return self._outages[side, is_for_finality]
+
+    def _compute_outage(self, node: int | None, *, is_for_finality: bool) -> _Outage | None:
         running = self.count(self._running, is_for_finality=is_for_finality)
         needed = running.needed if is_for_finality or self._quorum.is_needed_for_blocks else 1
         if node is None or running.present < needed:

@@ -12,6 +12,7 @@ from app.base.formatting import format_span
 from app.run import reasons
 from app.run.blocks.heads import get_node_head
 from app.run.faults.liveness import Liveness, get_interval_us
+from app.run.payments.transaction_view import TransactionViews
 from app.run.payments.transaction_words import name_reason
 from chain.adversary.byzantine import Byzantine
 from chain.consensus.block_tree import BlockRecord
@@ -54,12 +55,12 @@ class Outlook(NamedTuple):
         return span if is_short else f"{span}, {where}"
 
 
-def compute_outlook(world: World, node: NodeId, at_us: TimeUs) -> Outlook:
-    """Return the prospects of a payment that is given to a node at a time."""
+def compute_outlook(world: World, node: NodeId, at_us: TimeUs, network: TransactionViews | None = None) -> Outlook:
+    """Return the prospects of a payment that is given to a node at a time. Many nodes can share the ``network``."""
     if not world.network.links.is_online(node, at_us):
         return Outlook(reasons.NodeOff(node))
     head = get_node_head(world, node, at_us)
-    liveness = Liveness(world, at_us, head)
+    liveness = Liveness(world, at_us, head) if network is None else network.weigh_sides(head)
     if outage := liveness.find_outage(node, is_for_finality=True):
         return Outlook(outage)
     target_us = get_interval_us(world)

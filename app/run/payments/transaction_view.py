@@ -24,13 +24,13 @@ import numpy.typing as npt
 from msgspec import Struct
 
 from app.run import reasons
-from app.run.blocks.block_projection import iter_fillings
 from app.run.blocks.heads import get_node_head
 from app.run.blocks.index import get_including_block, get_index, get_submitted
 from app.run.blocks.known_chain import KnownChain
 from app.run.blocks.movements import AssetMovement, get_coin_changes, has_run_code, read_token_movement, trace_coins
 from app.run.cache import per_world
 from app.run.faults.liveness import Liveness, get_groups, get_interval_us
+from app.run.payments.mempools import Queue, get_mempool
 from app.run.payments.refusals import RefusedTransaction, list_refused
 from app.run.payments.token_approvals import Approval, read_approval
 from chain.access import Right
@@ -50,12 +50,17 @@ State = Standing | Literal["failed", "refused"]
 SideStanding = Literal["split", "forked", "behind"]
 """A node's block is canonical but can't reach all nodes, or it is on another branch, which may be lighter."""
 Submission = TransactionRecord | RefusedTransaction
-Turn = reasons.NextBlock | reasons.Outbid | reasons.CrowdedOut
 
 _positions = per_world(dict[tuple[int, Hash], int])
 """Positions of transactions in blocks, by the block's index."""
 _token_movements = per_world(dict[tuple[int, Hash], tuple[AssetMovement, ...]])
 """Likewise what they have moved, since an old block's receipts are unpacked at each access."""
+
+
+def list_recipients(action: Action) -> tuple[Address, ...]:
+    """Return those whom an action pays, or else the contract or validator that it addresses."""
+    named = [action.recipient] if action.recipient else [payment.recipient for payment in action.get_payments()]
+    return tuple(dict.fromkeys(named))
 
 
 class Move(NamedTuple):
@@ -95,10 +100,7 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
 
     @property
     def recipients(self) -> tuple[Address, ...]:
-        """Those whom it pays, or else the contract or validator that it addresses."""
-        action = self.action
-        named = [action.recipient] if action.recipient else [payment.recipient for payment in action.get_payments()]
-        return tuple(dict.fromkeys(named))
+        return list_recipients(self.action)
 
     @property
     def is_to_self(self) -> bool:
@@ -217,7 +219,10 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     @property
     def block_elsewhere(self) -> BlockRecord | None:
         """The canonical block that has it, while the chain of its node has none."""
-        return self.in_network.block if self.at_node.block is None else None
+        if self.record is None or self.at_node.block is not None:
+            return None
+        network = self.observer.see_from(None)
+        return get_including_block(network.world, self.record, network.at_us, network.head)
 
     @property
     def block_out_of_reach(self) -> BlockRecord | None:
@@ -364,20 +369,27 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
 class TransactionViews:
     """Views of transactions at one moment, as a node sees them or, without one, on the canonical branch."""
 
-    def __init__(self, world: World, at_us: TimeUs, node: NodeId | None = None) -> None:
+    def __init__(
+        self, world: World, at_us: TimeUs, node: NodeId | None = None, network: TransactionViews | None = None
+    ) -> None:
+        """Many nodes can share the views of the whole ``network``, and with them what is the same for all."""
         self.world = world
         self.at_us = at_us
         self.node = node
         self.known = KnownChain(world, at_us, node)
         self.head = self.known.head
         self._sent: dict[tuple[NodeId, Address], tuple[NodeMempool, Mapping[Hash, Standing]]] = {}
-        self._queues: dict[NodeId, dict[Hash, Turn]] = {}
+        self._network = network
+        self._weighings: dict[Hash, Liveness] = {}
+        self._queues: dict[NodeId, Queue] = {}
         self._others: dict[NodeId | None, TransactionViews] = {}
 
     def see_from(self, node: NodeId | None) -> TransactionViews:
         """Return the views of another observer at the same moment."""
         if node == self.node:
             return self
+        if node is None and self._network is not None:
+            return self._network
         if node not in self._others:
             self._others[node] = TransactionViews(self.world, self.at_us, node)
         return self._others[node]
@@ -392,8 +404,11 @@ class TransactionViews:
         """The running nodes from which the observing node is cut off. Outsiders of a private network were never in."""
         assert self.node is not None
         groups = get_groups(self.world, self.at_us)
+        is_apart = groups != groups[self.node]
+        if not is_apart.any():
+            return np.empty(0, dtype=np.intp)
         running = self.world.network.links.get_online(self.at_us)
-        apart = np.extract(groups[running] != groups[self.node], running)
+        apart = np.extract(is_apart[running], running)
         access = self.world.access
         if access.is_public:
             return apart
@@ -405,7 +420,8 @@ class TransactionViews:
             return None
         if block.height > self.shared_height:
             return "behind" if self.head.weight < self.see_from(None).head.weight else "forked"
-        return "split" if (block.known_us[self.unreachable] > self.at_us).any() else None
+        is_out_of_reach = len(self.unreachable) and (block.known_us[self.unreachable] > self.at_us).any()
+        return "split" if is_out_of_reach else None
 
     def get(self, submission: Submission) -> TransactionView:
         """Return the view of a transaction that was submitted by now."""
@@ -512,9 +528,15 @@ class TransactionViews:
         nonce = record.signed.transaction.nonce
         return cause if cause is not None and nonce == awaited else reasons.EarlierNonce(nonce, awaited, cause)
 
+    def weigh_sides(self, head: BlockRecord) -> Liveness:
+        """Return the sides of the network, by the holdings after a block."""
+        if head.hash not in self._weighings:
+            self._weighings[head.hash] = Liveness(self.world, self.at_us, head)
+        return self._weighings[head.hash]
+
     @cached_property
     def _liveness(self) -> Liveness:
-        return Liveness(self.world, self.at_us, self.head)
+        return (self._network or self).weigh_sides(self.head)
 
     def can_reach(self, block: BlockRecord, node: NodeId) -> bool:
         """Return whether any node on a node's side has a block."""
@@ -550,36 +572,23 @@ class TransactionViews:
         if record.spread.arrival_us(node) > self.at_us:
             return reasons.NotReceived(node)
         queue = self._read_queue(node)
-        turn = queue.get(record.id)
+        turn = queue.find_turn(record.id)
         if turn is None:
             return reasons.NotHeld(node)
         if isinstance(turn, reasons.NextBlock):
             return reasons.ManualMining() if get_interval_us(self.world) is None else turn
         transaction = record.signed.transaction
         for earlier in self._read_sent(node, record.signed.sender)[0].pending:
-            cause = queue.get(earlier.id)
+            cause = queue.find_turn(earlier.id)
             is_cheaper = earlier.transaction.max_tip_per_gas < transaction.max_tip_per_gas
             if earlier.transaction.nonce < transaction.nonce and is_cheaper and isinstance(cause, reasons.Outbid):
                 return reasons.EarlierNonce(transaction.nonce, earlier.transaction.nonce, cause)
         return turn
 
-    def _read_queue(self, node: NodeId) -> dict[Hash, Turn]:
-        """Return the turn of each transaction that competes for a block at a node."""
+    def _read_queue(self, node: NodeId) -> Queue:
         if node not in self._queues:
-            parameters = self.world.ledger.parameters
-            mempool = self.world.view(node, self.at_us).compute_mempool(self.head)
-            fillings = iter_fillings(mempool.pending, self.base_fee, parameters.gas_limit)
-            blocks = {signed.id: number for number, block in enumerate(fillings, 1) for signed in block.transactions}
-            crowded = (refused.signed.id for refused in mempool.refused if refused.rule == "mempool/full")
-            queue: dict[Hash, Turn] = dict.fromkeys(crowded, reasons.CrowdedOut(parameters.max_transactions))
-            waiting = len(mempool.pending)
-            for rank, signed in enumerate(mempool.pending, 1):
-                number = blocks.get(signed.id)
-                if number == 1:
-                    queue[signed.id] = reasons.NextBlock(rank, waiting)
-                else:
-                    queue[signed.id] = reasons.Outbid(rank, waiting, number)
-            self._queues[node] = queue
+            mempool = get_mempool(self.world, node, self.at_us, self.head)
+            self._queues[node] = Queue(mempool, self.base_fee, self.world.ledger.parameters)
         return self._queues[node]
 
 

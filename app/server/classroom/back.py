@@ -18,7 +18,6 @@ async def press_back(room: Classroom) -> None:
     position = get_stage(room).position
     if not has_moved and get_plan(room) is not None and position > 0:
         await go_to_part(room, position - 1, resumes=True)
-    room.forget_shared()
     await room.host.store()
 
 

@@ -156,9 +156,8 @@ class Bait(BaseModel):
         choices = [answer.signs for answer in self._list_first_answers(roster).values()]
         return self.result or (choices.count(True) + self.hands[0], choices.count(False) + self.hands[1])
 
-    def show(self, world: World, roster: Roster, student: Student | None) -> BaitModel:
-        """Return the request for a student, or for the teacher and the projector."""
-        own = None if student is None else self._list_first_answers(roster).get(student.id)
+    def show(self, world: World, roster: Roster) -> BaitModel:
+        """Return the request for the teacher and the projector."""
         lure = LURES[self.name]
         review = _build_review(world, lure)
         message = Message("message", "New message" if self.text else lure.sender, "plain", self.story)
@@ -172,9 +171,15 @@ class Bait(BaseModel):
             hands=self.hands,
             signed=self.result[0] if self.result else None,
             moral=f"{self.moral} This was a drill, so no coins have moved." if self.result else "",
-            has_signed=own.signs if student and own and own.joined_ms == student.joined_ms else None,
-            is_counted=own is not None,
+            has_signed=None,
         )
+
+    def add_own(self, shown: BaitModel, roster: Roster, student: Student | None) -> BaitModel:
+        """Return what ``show`` has returned, with a student's own answer."""
+        if student is None or (own := self._list_first_answers(roster).get(student.id)) is None:
+            return shown
+        has_signed = own.signs if own.joined_ms == student.joined_ms else None
+        return shown.model_copy(update={"has_signed": has_signed, "is_counted": True})
 
 
 class Drill(BaseModel):

@@ -10,7 +10,8 @@ from typing import Final, NamedTuple
 from app.base.formatting import FULL_CELLS, name_node
 from app.run.address_holders import Holders
 from app.run.blocks.block_projection import iter_fillings
-from app.run.payments.transaction_view import TransactionViews
+from app.run.blocks.heads import get_node_head
+from app.run.payments.mempools import get_mempool
 from app.server.classroom.ledger import describe_entry
 from chain.adversary.selfish_mining import SecretMiner
 from chain.simulation.world import World
@@ -50,18 +51,19 @@ def write_parent(world: World, node: int, winning: Mapping[Hash, str], target: s
 
 def write_block(world: World, node: int, parent: str) -> BlockText:
     """Return a node's next block, as it would be now."""
-    views = TransactionViews(world, world.now_us, NodeId(node))
+    head = get_node_head(world, node, world.now_us)
     secret = filter(None, (world.tables.templates.get((node, at_us)) for at_us in _list_secret_finds(world, node)))
     taken = {known for template in secret for known in template.transactions}
-    pending = [signed for signed in world.view(node).compute_mempool(views.head).pending if signed.id not in taken]
-    filling = next(iter_fillings(pending, views.base_fee, world.ledger.parameters.gas_limit), None)
-    ids = tuple(signed.id for signed in filling.transactions) if filling else ()
+    mempool = get_mempool(world, NodeId(node), world.now_us, head)
+    pending = [signed for signed in mempool.pending if signed.id not in taken]
+    fillings = iter_fillings(pending, world.ledger.next_base_fee(head.hash), world.ledger.parameters.gas_limit)
+    included = next((filling.transactions for filling in fillings), ())
     holders = Holders(world)
-    records = [record for record in map(world.transactions.get, ids) if record]
-    records.sort(key=lambda record: record.signed.sender not in holders.participants)
-    named = records if len(records) <= NAMED_PAYMENTS else records[: NAMED_PAYMENTS - 1]
-    entries = [describe_entry(views.get(record), holders) for record in named]
+    listed = sorted(included, key=lambda signed: signed.sender not in holders.participants)
+    named = listed if len(listed) <= NAMED_PAYMENTS else listed[: NAMED_PAYMENTS - 1]
+    entries = [describe_entry(world, signed, holders) for signed in named]
     lines = [f"{entry.sender} pays {entry.recipient} {entry.amount}" for entry in entries] or ["No payments"]
-    if rest := [record.id.hex() for record in records[len(named) :]]:
+    if rest := [signed.id.hex() for signed in listed[len(named) :]]:
         lines.append(f"{len(rest)} more payments ({sha256(''.join(rest).encode()).hexdigest()[:8]})")
-    return BlockText(parent, "\n".join([parent, *lines, f"Reward to {name_node(world, node, FULL_CELLS)}"]), ids)
+    text = "\n".join([parent, *lines, f"Reward to {name_node(world, node, FULL_CELLS)}"])
+    return BlockText(parent, text, tuple(signed.id for signed in included))

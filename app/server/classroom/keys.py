@@ -51,6 +51,8 @@ class ClassKeys:
         self._on_notice = on_notice
         self._path = get_home() / FILE_NAME
         self._box = SecretBox(access.derive("class keys"))
+        self._addresses: dict[str, bytes] = {}
+        """Those of the derived keys, by name. The teacher's page checks all of them every second."""
         self._imported: dict[bytes, bytes] = {}
         for box in read_entries(
             self._path,
@@ -71,7 +73,9 @@ class ClassKeys:
     def find(self, name: str, address: bytes) -> bytes | None:
         """Return the key of an address, whose owner first joined with this name, or None."""
         key = self.derive(name)
-        return key if Signer(key).address == address else self._imported.get(address)
+        if name not in self._addresses:
+            self._addresses[name] = Signer(key).address
+        return key if self._addresses[name] == address else self._imported.get(address)
 
     def add(self, keys: Iterable[bytes]) -> None:
         """Store keys from another computer. Raises StorageError."""

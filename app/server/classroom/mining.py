@@ -48,9 +48,12 @@ class MiningGame:
         self._winning: dict[Hash, str] = {}  # the hash that won each block
         self._served_s: dict[int, float] = {}  # when the server last did a node's work
 
-    def deal(self, node: int, *, has_tapped: bool = False) -> None:
-        """Bring the block that a node hashes up to date, just before its page gets to see it."""
-        if self._is_stale(node) or self.race.round.is_job_old(node, has_tapped=has_tapped):
+    def deal(self, node: int, *, has_tapped: bool = False, is_shown: bool = True) -> None:
+        """Bring the block that a node hashes up to date, just before its page gets to see it.
+
+        New payments wait until the page ``is_shown`` with it.
+        """
+        if self._is_stale(node) or (is_shown and self.race.round.is_job_old(node, has_tapped=has_tapped)):
             self._renew(node)
 
     def _is_stale(self, node: int) -> bool:

@@ -94,7 +94,6 @@ async def press_next(room: Classroom, key: str, values: Values, *, solves: bool 
         await demonstrate_step(room, progress)
     else:
         await move.perform()
-    room.forget_shared()
     await room.host.store()
 
 

@@ -58,7 +58,7 @@ def _get_copy(room: Classroom, decision: Decision, node: int) -> _Copy:
 def describe_own_board(room: Classroom, node: int) -> BoardModel | None:
     """Return a student's own figures while the vote is open, and otherwise the projector's."""
     board = room.share(describe_board)
-    decision = find_decision(room)
+    decision = room.share(find_decision)
     if board is None or decision is None or decision.vote.is_closed:
         return board
     step = decision.step

@@ -42,16 +42,22 @@ def list_ranks(room: Classroom) -> list[RankModel]:
     """Return all places, the best first."""
     return [
         RankModel(names=[student.name for student in students], right=right, blocks=blocks)
-        for (right, blocks), students in _group_by_result(room)
+        for (right, blocks), students in room.share(_group_by_result)
     ]
 
 
 def describe_standing(room: Classroom, node: int) -> StandingModel:
     """Return a student's place and score."""
-    own = room.roster.get(node)
+    standing = room.share(_list_standings).get(room.roster.get(node).id)
+    return standing or StandingModel(questions=len(room.questions.get_scores().questions))
+
+
+def _list_standings(room: Classroom) -> dict[str, StandingModel]:
+    """Return the standings of those who have a place, by student."""
     questions = len(room.questions.get_scores().questions)
-    for position, ((right, blocks), students) in enumerate(_group_by_result(room), 1):
-        if own in students:
-            tied = len(students) - 1
-            return StandingModel(position=position, tied=tied, right=right, blocks=blocks, questions=questions)
-    return StandingModel(questions=questions)
+    standings = dict[str, StandingModel]()
+    for position, ((right, blocks), students) in enumerate(room.share(_group_by_result), 1):
+        tied = len(students) - 1
+        standing = StandingModel(position=position, tied=tied, right=right, blocks=blocks, questions=questions)
+        standings |= {student.id: standing for student in students}
+    return standings

@@ -12,6 +12,7 @@ from app.course.payment_goal import iter_own
 from app.course.progress import Progress, is_for_each_student
 from app.course.records import find_first
 from app.course.wording import Reader
+from app.run.blocks.heads import get_node_tip
 from app.run.lesson_records import LessonRecord
 from app.run.session import Session
 from chain.simulation.simulation import Simulation
@@ -32,6 +33,8 @@ class ClassProgress(Progress):
             self.written = self.lesson
         self.is_watched = False
         """Whether the class has played a step on its figure, and so sees the outcome there before it goes on."""
+        self._own_outcomes: dict[tuple[int, int], tuple[object, str]] = {}
+        """By node and step: what an outcome was worked out for, and the outcome."""
 
     @property
     def is_personal(self) -> bool:
@@ -122,6 +125,17 @@ class ClassProgress(Progress):
         own = iter_own(world, TimeUs(0), at_us, node=node)
         return not amount or any(record.signed.transaction.action.amount == int(amount) * COIN for record, _ in own)
 
+    def _get_own_outcome(self, index: int, world: World, since_us: TimeUs, at_us: TimeUs, node: int) -> str:
+        """Return how a node's owner has done a personal step, or an empty string. Only a block can change that."""
+        basis = get_node_tip(world, node, at_us).hash, world.tables.owners[node].address, since_us
+        known_basis, outcome = self._own_outcomes.get((node, index), (None, ""))
+        if known_basis != basis:
+            step = self.lesson.step[index]
+            is_paid = self._has_paid(step, world, at_us, node)
+            outcome = evaluate_goal(step.goal, world, since_us, at_us, node=node) if is_paid else ""
+            self._own_outcomes[node, index] = basis, outcome
+        return outcome
+
     def find_own(self, world: World, at_us: TimeUs, node: int) -> tuple[str, Step | None]:
         """Return what the owner of a node has done last, and their step: None if they have done the class's.
 
@@ -132,8 +146,7 @@ class ClassProgress(Progress):
         for index, step in enumerate(self.lesson.step[: len(self.reached) + 1]):
             reached = self.reached[index] if index < len(self.reached) else None
             if self.is_for_each(step):
-                is_paid = self._has_paid(step, world, at_us, node)
-                progress = evaluate_goal(step.goal, world, since_us, at_us, node=node) if is_paid else ""
+                progress = self._get_own_outcome(index, world, since_us, at_us, node)
             else:
                 progress = reached.text if reached else ""
             if not progress:

@@ -12,7 +12,7 @@ from app.server.classroom.pace import check_pace
 from app.server.classroom.pools import POOLS, Find
 from app.server.classroom.race import BURST_TAPS, HASHES_PER_TAP, TAPS_PER_S, Try
 from app.server.classroom.room import Classroom
-from app.server.classroom.stage import check_control
+from app.server.classroom.stage import check_control, list_controls
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import CommandRefused
 from chain.simulation.commands import MineBlock
@@ -94,7 +94,9 @@ class MiningModel(RoundModel):
     hashes_per_tap: int
     tries: int = Field(description="Hashes that you have tried in this round.")
     prefix: str = Field(description="What you hash: this text, and then the number of the try, from 1.")
-    upcoming: list[str] = Field(description="How your next hashes begin, so that a page can show them with each tap.")
+    upcoming: list[str] = Field(
+        description="How your next hashes begin, for a page to show with each tap, if it has any."
+    )
     pool: str = Field(description="The pool that you have chosen, or empty.")
     is_changing: bool = Field(description="Whether that choice only takes effect in the next round.")
     new_pool: str = Field(description="The name of a pool without members, if there is one.")
@@ -239,8 +241,9 @@ def describe_mining(room: Classroom, node: int) -> MiningModel | None:
     shared, finds = room.share(_describe_round)
     present = room.mining.race.round
     tries = present.get_runner(node).tries
-    room.mining.deal(node)
-    upcoming = present.list_upcoming(node, UPCOMING_TAPS * HASHES_PER_TAP)
+    is_offered = "mining" in room.share(list_controls)
+    room.mining.deal(node, is_shown=is_offered)
+    upcoming = present.list_upcoming(node, UPCOMING_TAPS * HASHES_PER_TAP) if is_offered else []
     pools = room.mining.pools
     pool = pools.notes.chosen.get(node, "")
     taken = {known.name for known in shared.pools}

@@ -28,8 +28,8 @@ class Recipients:
 
     def list_names(self) -> list[str]:
         """Return the names of the other participants or, if there are none, of simulated people."""
-        if classmates := [name for name in self._holders.participants.values() if name != self._own_name]:
-            return sorted(classmates)
+        if classmates := [name for name in self._room.share(_sort_names) if name != self._own_name]:
+            return classmates
         people = self._holders.search("person", MAX_SIMULATED)
         return [self.describe(address) for address, holder in people if holder.name != self._own_name]
 
@@ -75,6 +75,10 @@ class Recipients:
         if holder.kind == "person":
             absent |= {word for name in absent for word in name.split()}  # the class calls Omar Khan "Omar"
         return fold_name(holder.name) in absent
+
+
+def _sort_names(room: Classroom) -> list[str]:
+    return sorted(Holders(room.host.world).participants.values())
 
 
 def _read_address(text: str) -> Address:

@@ -62,5 +62,4 @@ async def restore_student(room: Classroom, student_id: str, earlier_id: str) -> 
     room.members.link(earlier, student, returns_account=returns_account(room, world, earlier, student))
     room.questions.reassign(earlier_id, student_id)
     room.lessons.notes.reassign(earlier_id, student_id)
-    room.forget_shared()
     await room.host.store()

@@ -11,8 +11,8 @@ from app.course.story import describe_story
 from app.run.attacks import describe_attack, find_robbery
 from app.run.attacks.purchase import Purchase
 from app.run.attacks.race import build_purchase_figure, measure_race
-from app.run.attacks.war_game import compute_scores, describe_winner, get_team, is_off
-from app.server.classroom.ledger import LedgerBoxModel, describe_ledger
+from app.run.attacks.war_game import compute_scores, describe_winner, find_off, get_team
+from app.server.classroom.ledger import LedgerBoxModel, Ledgers
 from app.server.classroom.pages import find_game_end
 from app.server.classroom.plans import ControlName
 from app.server.classroom.podium import (
@@ -110,6 +110,21 @@ def find_scene(room: Classroom) -> SceneName:
 
 def describe_stage(room: Classroom, node: int | None = None) -> StageModel:
     """Return the scene with its data, for the projector or for a node's owner."""
+    now_us = room.host.now_us
+    stage = room.share(_describe_common_stage).model_copy()
+    if stage.scene == "question" and node is None:
+        stage.story = _describe_story(room)
+    elif stage.scene == "chain":
+        stage.ledger = room.share(_begin_ledgers).describe(now_us, node)
+    elif stage.scene == "lesson" and room.share(_has_personal_step):
+        stage.ledger = room.share(_begin_ledgers).describe(now_us, node, skips_empty=True)
+    elif stage.scene == "podium" and node is not None:
+        stage.standing = describe_standing(room, node)
+    return stage
+
+
+def _describe_common_stage(room: Classroom) -> StageModel:
+    """Return what is the same on all pages."""
     world = room.host.world
     now_us = room.host.now_us
     stage = StageModel(scene=find_scene(room), title="", controls=[*list_controls(room)])
@@ -125,21 +140,26 @@ def describe_stage(room: Classroom, node: int | None = None) -> StageModel:
     elif stage.scene == "heading" and (part := get_part(room)) is not None:
         stage.title = part.heading or ""
         stage.text = part.text or ""
-    elif stage.scene == "question" and node is None:
-        stage.story = _describe_story(room)
-    elif stage.scene == "chain":
-        stage.ledger = describe_ledger(world, now_us, node)
     elif stage.scene == "lesson" and (progress := room.get_progress()) is not None:
         stage.has_figures = any(step.figure for step in progress.lesson.step)
-        if progress.is_for_each(progress.lesson.step[-1] if progress.is_done else progress.step):
-            stage.ledger = describe_ledger(world, now_us, node, skips_empty=True)
     elif stage.scene == "podium":
-        stage.standing = None if node is None else describe_standing(room, node)
         stage.podium = list_ranks(room)[:PODIUM_STEPS]
         stage.text = describe_class_score(room)
     if ended_us is not None and stage.scene in ("war-game", "podium"):
         stage.winner = describe_winner(world, ended_us)
     return stage
+
+
+def _begin_ledgers(room: Classroom) -> Ledgers:
+    return Ledgers(room.host.world)
+
+
+def _has_personal_step(room: Classroom) -> bool:
+    """Return whether each student does the lesson's present step or, at its end, the last one."""
+    progress = room.get_progress()
+    if progress is None:
+        return False
+    return progress.is_for_each(progress.lesson.step[-1] if progress.is_done else progress.step)
 
 
 def _describe_story(room: Classroom) -> dict[str, Any] | None:
@@ -178,6 +198,7 @@ def _describe_robbery(purchase: Purchase) -> RobberyModel:
 
 def _list_teams(world: World, at_us: TimeUs) -> list[TeamModel]:
     scores = compute_scores(world, at_us)
+    off = find_off(world, at_us)
     teams = []
     for number, score in enumerate(scores, 1):
         members = [owner for node, owner in world.tables.owners.items() if get_team(world, len(scores), node) == number]
@@ -186,7 +207,7 @@ def _list_teams(world: World, at_us: TimeUs) -> list[TeamModel]:
             points=score.points,
             coins=score.coins,
             members=[owner.name for owner in members],
-            hit=[owner.name for owner in members if is_off(world, world.get_used_node(owner.node), at_us)],
+            hit=[owner.name for owner in members if world.get_used_node(owner.node) in off],
         )
         teams.append(team)
     return teams

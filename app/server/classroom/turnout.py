@@ -23,7 +23,7 @@ def count_expected(room: Classroom) -> OutOfModel:
         out_of.question = _count(room, room.questions.list_voters(), sum(room.question.count_votes()))
     if room.bait is not None:
         out_of.bait = _count(room, room.bait.answers, sum(room.bait.count(room.roster)))
-    if (decision := find_decision(room)) is not None:
+    if (decision := room.share(find_decision)) is not None:
         vote = decision.vote
         out_of.vote = _count(room, vote.ballots, vote.count().total(), uncounted=vote.absent)
     return out_of

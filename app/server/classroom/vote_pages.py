@@ -77,7 +77,7 @@ def is_shown(room: Classroom, decision: Decision) -> bool:
 
 def describe_vote(room: Classroom, node: int | None = None, *, is_teacher: bool = False) -> VoteModel | None:
     """Return the vote as seen by a node's owner, by the teacher, or by default on the projector."""
-    decision = find_decision(room)
+    decision = room.share(find_decision)
     if decision is None:
         return None
     vote = decision.vote

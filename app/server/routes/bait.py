@@ -89,3 +89,4 @@ async def answer_bait(
     """Sign or reject the request. Only the first answer counts."""
     _check_drill(room, drill_id)
     room.drill.get_open().answer(room.roster.get(node), signs=signs)
+    room.forget_shared()

@@ -11,7 +11,7 @@ from fastapi.security import HTTPBearer
 from pydantic import BaseModel, BeforeValidator, Field, PlainSerializer
 from starlette.requests import HTTPConnection
 
-from app.server.authentication import allow
+from app.server.authentication import check_role
 from app.server.errors import Problem
 from app.server.host import SessionHost
 from app.server.routes.once import KEY, answer_once
@@ -95,9 +95,16 @@ class _Route(APIRoute):
         return answer
 
 
+class _Admission(HTTPBearer):
+    """The checks of every request. They are one dependency, since FastAPI takes longer for each than they do."""
+
+    async def __call__(self, request: Request) -> None:
+        await check_role(request, "reader")
+        await check_text(request)
+
+
 def build_router(name: str) -> APIRouter:
     """Return the router of a resource, readable with any valid token."""
-    readers = [Depends(allow("reader")), Depends(HTTPBearer(auto_error=False))]  # the second adds the scheme to OpenAPI
-    checks = [*readers, Depends(check_text)]
+    checks = [Depends(_Admission(scheme_name="HTTPBearer"))]
     path = f"{PREFIX}/{name}"
     return APIRouter(prefix=path, tags=[name], route_class=_Route, dependencies=checks, responses=ERRORS)

@@ -10,6 +10,7 @@ from app.server.classroom.race_pages import SHOWN_DIGITS, MiningModel, describe_
 from app.server.classroom.stage import check_control
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room
+from app.server.routes.own_page import OwnModel, describe_own_page
 from app.server.routes.participants import check_online
 from chain.errors import CommandRefused
 from chain.simulation.commands import MineBlock
@@ -23,11 +24,21 @@ class TapsModel(BaseModel):
     hashes: list[str] = Field(description="How the hashes that were tried begin. Empty if the taps came too fast.")
     has_won: bool = Field(description="Whether the last of them has found a block.")
     mining: MiningModel | None
+    page: OwnModel | None = Field(default=None, description="If you have asked for it: what `GET /class/me` returns.")
 
 
 @mining.post("/me/taps")
-async def tap(room: Room, node: Own, count: Annotated[int, Body(embed=True, ge=1, le=10**6)] = 1) -> TapsModel:
-    """Try hashes for the next block. Taps beyond `mining.taps_per_s` don't count."""
+async def tap(
+    room: Room,
+    node: Own,
+    count: Annotated[int, Body(ge=1, le=10**6)] = 1,
+    *,
+    with_page: Annotated[bool, Body(strict=True)] = False,
+) -> TapsModel:
+    """Try hashes for the next block. Taps beyond `mining.taps_per_s` don't count.
+
+    `with_page`, the answer also says what else has changed, which spares a request for `/class/me`.
+    """
     await room.host.settle()
     check_online(room, node)
     if reason := explain_closed(room):
@@ -35,7 +46,10 @@ async def tap(room: Room, node: Own, count: Annotated[int, Body(embed=True, ge=1
     room.check_order(MineBlock(node))
     made, has_won = await room.mining.tap(node, count)
     hashes = [found.hash[:SHOWN_DIGITS] for found in made]
-    return TapsModel(hashes=hashes, has_won=has_won, mining=describe_mining(room, node))
+    if not with_page:
+        return TapsModel(hashes=hashes, has_won=has_won, mining=describe_mining(room, node))
+    page = describe_own_page(room, node)
+    return TapsModel(hashes=hashes, has_won=has_won, mining=page.mining, page=page)
 
 
 @mining.post("/taps", dependencies=is_teacher)
@@ -58,5 +72,4 @@ async def choose_pool(room: Room, node: Own, name: Annotated[str, Body(embed=Tru
     if name:
         check_control(room, "pools")
     room.mining.pools.choose(node, name)
-    room.forget_shared()
     await room.host.store()

@@ -29,8 +29,8 @@ NEW_CLASS: Final = ("POST /class", "DELETE /class")
 async def answer_once(request: Request, route: str, handle: Handler) -> Response:
     """Answer a request that has a key. ``route`` is its method and the pattern of its path."""
     presses: Presses = request.app.state.presses
-    grant = read_token(request)
-    if request.method == "GET" or grant is None:
+    grant = None if request.method == "GET" else read_token(request)
+    if grant is None:
         response = await handle(request)
     else:
         first = await _find_response(request, route, handle, grant)

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Annotated, Any, Final
+from typing import Annotated, Final
 
 from fastapi import APIRouter, Body, HTTPException, Request
 from fastapi.responses import HTMLResponse, JSONResponse
@@ -11,50 +11,35 @@ from pydantic import BaseModel, Field
 
 from app.base.formatting import format_coins, plural, read_amount
 from app.base.storage.paths import get_shipped_site
-from app.course.forms import StepFormModel, build_form, is_plain_payment
-from app.course.lesson import Step
+from app.course.forms import is_plain_payment
 from app.run.actions.language import build_contract_action, parse_timed
 from app.run.address_holders import find_people
-from app.run.attacks.war_game import PRICES, compute_price, compute_scores, get_team, is_off
-from app.run.blocks.heads import get_node_head
+from app.run.attacks.war_game import compute_price, compute_scores, get_team
 from app.run.commands.command_words import describe_command
-from app.run.faults.syntax import parse_fault, write_fault
+from app.run.faults.syntax import parse_fault
 from app.run.payments.signing import sign_action
-from app.server.classroom import pages
-from app.server.classroom.board import BoardModel
-from app.server.classroom.lesson_words import describe_own_lesson, list_lines
-from app.server.classroom.own_board import describe_own_board
 from app.server.classroom.pace import check_pace
 from app.server.classroom.race import Try
-from app.server.classroom.race_pages import MiningModel, can_mine, describe_mining
 from app.server.classroom.recipients import Recipients
 from app.server.classroom.room import Classroom
-from app.server.classroom.scenes import StageModel, describe_stage
-from app.server.classroom.stage import check_control, get_plan
+from app.server.classroom.stage import check_control
 from app.server.classroom.steps import GONE_ON, find_amount, find_own_step
 from app.server.errors import Problem, Refusal
 from app.server.routes.base import ERRORS, AddressText, build_router
 from app.server.routes.classroom import (
     Entries,
     Own,
-    PersonModel,
     Room,
-    SharedModel,
     Short,
-    describe_all,
-    describe_person,
-    find_leader,
     is_projector,
 )
-from app.web.blocks import ClassBlockModel, list_blocks
+from app.server.routes.own_page import OwnModel, describe_own_page, describe_shown_page, find_step_number
 from app.web.files import build_page
-from app.web.payments import PaymentModel, list_payments
-from chain.adversary.byzantine import Byzantine
 from chain.errors import ChainroomError, InvalidInput, RuleBroken, describe_error
 from chain.ledger.actions import Action, Transfer
 from chain.ledger.transaction import decode_transaction, encode_transaction
 from chain.simulation.commands import AnyFault, Command, LocalFault, MineBlock, SubmitTransaction, TurnByzantine
-from chain.units import COIN, NodeId
+from chain.units import COIN
 
 page = APIRouter(responses=ERRORS)
 participants = build_router("class")
@@ -67,47 +52,6 @@ SINCE: Final = (
     "If a response is lost, repeat the request with the number of `commands` from before it: it takes effect only once."
 )
 Since = Annotated[int | None, Body(ge=0, embed=True, description=SINCE)]
-_STEP_MARKS = {-1: "✗", 0: "◌", 1: "✓", 2: "✓"}
-
-
-class GameModel(BaseModel):
-    """A war game as seen by a player."""
-
-    team: str
-    mates: list[str] = Field(description="The others on your team.")
-    nodes: list[str] = Field(
-        examples=[["Ana in Quito: block 12, on the best chain"]], description="Nodes of your team."
-    )
-    nodes_off: list[str] = Field(description="Those of `nodes` that are off the best chain.")
-    rivals: list[str]
-    prices: dict[str, int] = Field(examples=[{"partition half": 2}], description="Coins per node and minute.")
-    allowance: int = Field(description="How many of your team's coins you may still spend.")
-
-
-class OwnModel(PersonModel, SharedModel):
-    """State that a participant sees."""
-
-    stage: StageModel = Field(description="The scene, as on the projector.")
-    board: BoardModel | None = Field(default=None, description="The step's figures; during a vote, your own.")
-    has_plan: bool = Field(description="Without a plan, the page offers all controls between questions and lessons.")
-    is_shown: bool = Field(description="Whether the teacher is showing this page on the projector.")
-    notice: str = Field(description="Notice from the teacher's actions.")
-    game: GameModel | None
-    city: str
-    is_online: bool
-    is_withholding: bool
-    can_find_blocks: bool = Field(description="Whether the protocol and the lesson let you mine.")
-    commands: int = Field(description="Number of commands in the run.")
-    calls: list[str] = Field(description="Contract calls of the lesson's step that you can send.")
-    step_form: StepFormModel | None = Field(default=None, description="The button of your step in the lesson.")
-    step_number: int | None = Field(default=None, description="Which step of the lesson `step_form` belongs to.")
-    payments: list[str] = Field(examples=[["✓ -2.5 CR · Ben · lunch"]], description="✓: paid in a block; ✗: not paid.")
-    people: list[str]
-    chain: list[ClassBlockModel]
-    sent: list[PaymentModel] = Field(description="Payments with their progress.")
-    mining: MiningModel | None = Field(description="The mining game, if `can_find_blocks` is true.")
-    has_messages: bool = Field(description="Whether the teacher allows messages in payments.")
-    own_faults: list[pages.ActiveFaultModel] = Field(description="Those of `broken` that are aimed at your node.")
 
 
 class SentModel(BaseModel):
@@ -124,39 +68,6 @@ class PaymentProblem(Problem):
     candidates: list[str] = Field(default=[], description="Whom `to` may mean, if it is nobody's full name.")
 
 
-def _describe_game(room: Classroom, node: int) -> GameModel | None:
-    world = room.host.world
-    now_us = room.host.now_us
-    teams = pages.list_teams(world, now_us)
-    names = {owned: own.name for owned, own in world.tables.owners.items()}
-    if not (team := teams[node]):
-        return None
-    members = [other for other in teams if teams[other] == team]
-    nodes = {}
-    off = [member for member in members if is_off(world, world.get_used_node(member), now_us)]
-    for member in members:
-        used = world.get_used_node(member)
-        height = get_node_head(world, used, now_us).height
-        position = "off" if member in off else "on"
-        nodes[member] = (
-            f"{names[member]} in {world.network.places[used].city}: block {height}, {position} the best chain"
-        )
-    mates = [names[other] for other in members if other != node]
-    rivals = [names[other] for other in teams if teams[other] != team]
-    prices = {write_fault(fault): price for fault, price in PRICES.items()}
-    scores = compute_scores(world, now_us)
-    allowance = min(room.controls.compute_allowance(world, node), scores[get_team(world, len(scores), node) - 1].coins)
-    return GameModel(
-        team=team,
-        mates=mates,
-        nodes=[*nodes.values()],
-        nodes_off=[nodes[member] for member in off],
-        rivals=rivals,
-        prices=prices,
-        allowance=allowance,
-    )
-
-
 @page.get("/", include_in_schema=False)
 async def get_page(request: Request) -> HTMLResponse:
     """Return the class page, or on a dev chain the page for developers."""
@@ -168,8 +79,7 @@ async def get_page(request: Request) -> HTMLResponse:
 @participants.get("/me")
 async def get_own(room: Room, own: Own) -> OwnModel:
     """Return your page's state."""
-    shared: dict[str, Any] = describe_all(room, own) | {"board": describe_own_board(room, own)}
-    return _describe_own(room, own, shared, has_messages=room.controls.has_messages)
+    return describe_own_page(room, own)
 
 
 @participants.delete("/me")
@@ -188,48 +98,7 @@ async def get_shown(room: Room) -> OwnModel:
     """Return the page of the participant whom the teacher is showing on the projector."""
     if room.shown not in room.host.world.tables.owners:
         raise HTTPException(404, "The teacher is showing nobody's page.")
-    return _describe_own(room, room.shown, describe_all(room), has_messages=False)  # and without the answer
-
-
-def _find_step_number(room: Classroom, step: Step | None) -> int | None:
-    progress = room.get_progress()
-    steps = progress.lesson.step if progress else ()
-    return next((number for number, other in enumerate(steps, 1) if other is step), None)
-
-
-def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_messages: bool) -> OwnModel:
-    world = room.host.world
-    now_us = room.host.now_us
-    used = world.get_used_node(node)
-    payments = list_payments(world, now_us, used, world.tables.owners[node].address, has_messages=has_messages)
-    people = Recipients(room, node).list_names()
-    words = describe_own_lesson(room, node, shared["lesson_words"])
-    shared = shared | {"lesson": list_lines(words), "lesson_words": words}
-    step = find_own_step(room, node)
-    return OwnModel(
-        **describe_person(room, node),
-        **shared,
-        stage=describe_stage(room, node),
-        has_plan=get_plan(room) is not None,
-        is_shown=node == room.shown,
-        notice=room.get_notice(),
-        game=_describe_game(room, node),
-        city=world.network.places[used].city,
-        is_online=world.network.links.is_online(used, now_us),
-        is_withholding=isinstance(world.consensus.agents.get(NodeId(node)), Byzantine),
-        can_find_blocks=can_mine(room, node),
-        commands=len(room.host.session.simulation.log),
-        calls=[*room.lessons.list_calls(node)],
-        step_form=None if step is None else build_form(step, people, asks_amount=not find_amount(room, step)),
-        step_number=_find_step_number(room, step),
-        payments=[f"{_STEP_MARKS[payment.step]} {payment.text}" for payment in payments],
-        people=people,
-        chain=list_blocks(world, now_us, room.share(find_leader), used),
-        sent=payments,
-        mining=describe_mining(room, node),
-        has_messages=has_messages,
-        own_faults=pages.list_own_faults(world, node, shared["broken"]),
-    )
+    return describe_shown_page(room, room.shown)
 
 
 @contextmanager
@@ -385,7 +254,7 @@ async def press_step(
     """
     await room.host.settle()
     step = find_own_step(room, node)
-    if step is None or number not in (None, _find_step_number(room, step)):
+    if step is None or number not in (None, find_step_number(room, step)):
         raise Refusal("", GONE_ON)
     if is_plain_payment(step):
         sent = await pay(room, node, values.get("to", ""), values.get("amount", find_amount(room, step)), since=since)

@@ -17,7 +17,7 @@ from app.server.classroom.recipients import Recipients
 from app.server.classroom.steps import GONE_ON
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
-from app.server.routes.classroom import Own, Room
+from app.server.routes.classroom import Own, Room, see_network
 from chain.ledger.actions import Action, Transfer
 
 previews = build_router("class")
@@ -61,6 +61,6 @@ async def preview(room: Room, node: Own, to: Text = "", amount: Text = "", text:
     transaction = fee.build_transaction(world, signer.public_key, 0, action)
     found = build_preview(world, used, world.now_us, transaction, sender=signer.address, holders=holders)
     warnings = [WarningModel.model_validate(warning._asdict()) for warning in found.warnings]
-    if outage := compute_outlook(world, used, world.now_us).outage:
+    if outage := compute_outlook(world, used, world.now_us, room.share(see_network)).outage:
         warnings.append(WarningModel(kind="outage", text=describe_reason(outage, world), details=[], is_serious=False))
     return PreviewModel(effects=list(found.effects), warnings=warnings)

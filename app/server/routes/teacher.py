@@ -129,6 +129,7 @@ class ClassModel(SharedModel):
 async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
     """Return the state of the class and its participants."""
     own_world = await load_own_world(room) if any(list_earlier(room).values()) else room.host.world
+    room.forget_shared()  # the teacher's next press rests on this page
     participants = []
     teams = pages.list_teams(room.host.world, room.host.now_us)
     earlier = list_earlier(room)

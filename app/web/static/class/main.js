@@ -9,6 +9,7 @@ import { followClicker } from "./clicker.js";
 import { followCountdown } from "./countdown.js";
 import { JoinPage, watchEntrance } from "./join.js";
 import { EndedPage, recoverLink } from "./lifecycle.js";
+import { canSendTaps, sendTaps } from "./mining.js";
 import { OneScreenPage } from "./one-screen.js";
 import { followThumb } from "./phone/thumb.js";
 import { drawSteadily } from "./places.js";
@@ -119,12 +120,23 @@ function choosePollMs() {
   return seen?.board ? FIGURE_POLL_MS : POLL_MS;
 }
 
+/** Return whether the answer to a student's taps has brought the page. One that is stuck doesn't hold up the next load. */
+function loadWithTaps() {
+  const patience = new Promise((resolve) => setTimeout(resolve, PHONE_POLL_MS, false));
+  return Promise.race([sendTaps(), patience]);
+}
+
 async function follow() {
+  const begunMs = performance.now();
+  // A question may get the next taps refused, and then needs a request of its own. So they leave that much earlier.
+  let headStartMs = 0;
   try {
-    await refresh();
+    const isLoaded = canSendTaps() && (await loadWithTaps());
+    if (isLoaded) headStartMs = performance.now() - begunMs;
+    else await refresh();
     await recoverLink();
   } finally {
-    setTimeout(follow, choosePollMs()); // one state that can't be drawn must not freeze the page
+    setTimeout(follow, choosePollMs() - headStartMs); // one state that can't be drawn must not freeze the page
   }
 }
 

@@ -1,14 +1,15 @@
 // Mining on a phone. The server announces the next hashes, so each tap shows its own at once. The taps are then sent in
-// batches, and only the server says who has won.
+// batches, and only the server says who has won. Its answer has the whole page, so a phone that taps needn't ask for it.
 import { byId, classes, h, plural } from "../components/dom.js";
 import { Notice } from "../components/form.js";
-import { act, post, refresh, request, showMessage } from "./api.js";
+import { act, post, postAndLoad, request, showMessage } from "./api.js";
 import { Action } from "./sections.js";
 import { store } from "./state.js";
 
 /** @import {State} from "./state.js" */
 
-const BATCH_MS = 2000;
+/** The longest that taps wait. They usually go earlier, when the page is due to be loaded. */
+const BATCH_MS = 2500;
 const SHOWN_MS = 6000;
 const SPARE_TAPS = 2;
 const NEWS_S = 6;
@@ -65,19 +66,26 @@ function tap() {
     unsent: taps.unsent + 1,
     remark: "",
   });
-  if (hashes.some(wins) || !hashes.length) send();
-  else taps.batchTimer ||= setTimeout(send, BATCH_MS);
+  if (hashes.some(wins) || !hashes.length) sendTaps();
+  else taps.batchTimer ||= setTimeout(sendTaps, BATCH_MS);
 }
 
-async function send() {
+export const canSendTaps = () => taps.unsent > 0 && !taps.isSending;
+
+/** Return whether the answer has brought the page up to date. */
+export async function sendTaps() {
   clearTimeout(taps.batchTimer);
   taps.batchTimer = 0;
-  if (taps.isSending || !taps.unsent) return;
+  if (!canSendTaps()) return false;
   const count = taps.unsent;
   const isHopeful = taps.hashes.some(wins);
   Object.assign(taps, { unsent: 0, isSending: true });
+  let isLoaded = false;
   try {
-    await receive(await post("/class/me/taps", { count }, "tap again"), isHopeful);
+    const { answer, showPage } = await postAndLoad("/class/me/taps", { count }, "tap again");
+    receive(answer, isHopeful);
+    await showPage();
+    isLoaded = true;
   } catch (error) {
     show({ hashes: [], prefix: "" });
     const field = error.field === "node" ? "node" : "";
@@ -85,10 +93,11 @@ async function send() {
     if (byId("mine")) showMessage(message); // the last taps of a race are sent when the next scene is there
   }
   taps.isSending = false;
-  if (taps.unsent) taps.batchTimer ||= setTimeout(send, taps.hashes.some(wins) ? 0 : BATCH_MS);
+  if (taps.unsent) taps.batchTimer ||= setTimeout(sendTaps, taps.hashes.some(wins) ? 0 : BATCH_MS);
+  return isLoaded;
 }
 
-async function receive({ hashes, has_won: hasWon, mining }, isHopeful) {
+function receive({ hashes, has_won: hasWon, mining }, isHopeful) {
   if (!store.state.seen || !mining) return;
   const isSameText = mining.prefix === taps.prefix;
   taps.tries = mining.tries + taps.unsent * mining.hashes_per_tap;
@@ -98,7 +107,6 @@ async function receive({ hashes, has_won: hasWon, mining }, isHopeful) {
     const { prefix, nonce, target } = mining.winner;
     show({ hashes: hashes.slice(-mining.hashes_per_tap), target, shown: { prefix, nonce }, remark: "" });
     navigator.vibrate?.(200);
-    await refresh();
   } else if (isHopeful) {
     show({ hashes: [], remark: isSameText ? "That tap came too fast to count." : "Too late: the text had changed." });
   }

@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from app.run.attacks.war_game import compute_scores, describe_scores, is_off
+from app.run.attacks.war_game import compute_scores, describe_scores, find_off
 from app.run.faults.syntax import parse_fault
 from app.run.saves.starting import read_shipped_scenario
 from chain.scenario import build
@@ -50,7 +50,7 @@ def test_only_faults_that_a_team_paid_for_score_in_a_class() -> None:
     assert [score.points for score in compute_scores(world, world.now_us)] == [0, 0]
     world = play(*people, replace(cut, team=1)).world
     assert [score.points for score in compute_scores(world, world.now_us)] == [55, 0]
-    assert [is_off(world, node, world.now_us) for node in (0, 1, 5)] == [False, True, False]
+    assert [node in find_off(world, world.now_us) for node in (0, 1, 5)] == [False, True, False]
 
 
 def test_a_finished_game_has_no_score_text() -> None:
