@@ -137,6 +137,20 @@ async def test_a_flood_is_forgotten_first_and_its_repeats_are_refused(page: Pres
     assert (await count_payments(page), page.room.room.controls.code_changes) == (1, 6)
 
 
+async def test_mining_taps_crowd_out_no_payment_that_may_still_be_repeated(page: Presser, monkeypatch) -> None:
+    monkeypatch.setattr(presses, "MEMORY_BYTES", 10 * presses.OVERHEAD_BYTES)
+    ana = page.room.students[0]
+    payment_key = await page.make_key()
+    await page.send(payment_key, *PAY, ana, **PAYMENT)
+    delayed_key = await page.make_key()
+    for number in range(6):
+        page.now_ms += 2000
+        assert (await page.send(f'"taps {number}"', "POST", "/class/me/taps", ana, with_page=True)).is_success
+    assert (await page.send(payment_key, *PAY, ana, **PAYMENT)).status_code == 201
+    assert await count_payments(page) == 1
+    assert (await page.send(delayed_key, *PAY, ana, **PAYMENT)).status_code == 201
+
+
 async def test_each_request_counts_once_towards_the_rate(page: Presser, monkeypatch) -> None:
     key = await page.make_key()
     monkeypatch.setattr("app.server.rate_limit.REQUESTS_PER_S", 0.001)
