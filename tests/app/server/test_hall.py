@@ -80,6 +80,14 @@ async def test_every_page_shows_a_press_at_once(room: SmallClass, scene: Scene) 
         assert phone.seen != before
 
 
+async def test_a_change_outside_the_run_shows_at_once(room: SmallClass) -> None:
+    assert not (await room.do("Ana", "GET", "/class/me"))["stage"]["is_locked"]
+    await room.do("teacher", "PATCH", "/class/controls", is_locked=True)
+    assert (await room.do("Ana", "GET", "/class/me"))["stage"]["is_locked"]
+    await room.do("Ben", "PUT", "/class/me/pool", name="Otters")
+    assert (await room.do("Ana", "GET", "/class/me"))["mining"]["pools"][0]["name"] == "Otters"
+
+
 async def count_calls(room: SmallClass, names: list[str]) -> int:
     """Return how many functions the server calls for one more phone."""
     for name in names:
@@ -122,6 +130,7 @@ async def test_the_answer_to_taps_has_the_page_if_that_is_asked_for(room: SmallC
 async def test_a_block_takes_in_payments_as_soon_as_the_race_is_on(room: SmallClass) -> None:
     plan = 'title = "Two parts"\n[[part]]\nscene = "chain"\n[[part]]\nscene = "mining"\n'
     await room.do("teacher", "PUT", "/class/plan", name="two.toml", text=plan)
+    await room.do("Ana", "GET", "/class/me")
     await room.do("Ana", "POST", "/class/me/payments", to="Ben", amount="3")
     room.now_s += 5
     assert (await room.do("Ana", "GET", "/class/me"))["mining"]["upcoming"] == []
