@@ -18,6 +18,7 @@ from app.course.catalogue import iter_lessons, read_lesson
 from app.course.solving import Stages, try_lesson
 from app.course.syllabus import read_short_path
 from app.terminal.shell.themes import OWN_VARIABLES
+from app.views.manual.pages import follow_link
 from chain.adversary.behaviours import BEHAVIOURS
 from chain.analytics.grades import read_weights
 from chain.lab.compare import compute_score
@@ -54,6 +55,17 @@ def test_links_and_anchors_resolve(name: str) -> None:
         page = (ROOT / name).parent / target if target else ROOT / name
         assert ":" in target or page.exists(), link
         assert not anchor or ":" in target or anchor in get_anchors(page), link
+
+
+def test_published_links_still_lead_to_text() -> None:
+    """GitHub has no redirects, so a page that is split keeps its name and its headings."""
+    for link in read("tests/released/manual_links.txt").split():
+        page, _, anchor = link.partition("#")
+        assert anchor in get_anchors(ROOT / "docs" / page), link
+        section = follow_link("", link)
+        assert section.anchor == anchor, link
+        has_subsections = f"{section.markdown}### " in read(f"docs/{page}")
+        assert section.passages or has_subsections, link
 
 
 def test_every_page_can_be_reached_from_the_readme() -> None:

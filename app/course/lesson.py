@@ -1,4 +1,4 @@
-"""A lesson: a TOML file with texts, a run, goals and claims. docs/lessons.md is the guide for authors."""
+"""A lesson: a TOML file with texts, a run, goals and claims. docs/lessons.md is the reference for authors."""
 
 import re
 from collections.abc import Iterator

@@ -11,13 +11,15 @@ FIRST: Final = (
     "first-steps",
     "concepts",
     "keys",
-    "wallet",
+    "wallet-guide",
     "saves",
     "explorer",
     "faults",
     "attacks",
     "experiments",
     "analytics",
+    "teaching-guide",
+    "lessons-guide",
     "troubleshooting",
 )
 """The pages that the contents begin with."""

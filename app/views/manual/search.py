@@ -11,7 +11,8 @@ from app.views.manual.pages import ManualSection, find_group, read_pages
 MAX_MATCHES: Final = 60
 _REFERENCE: Final = 0.25
 _WEIGHTS: Final = {
-    "first-steps": 2,
+    **dict.fromkeys(("first-steps", "wallet-guide"), 2),
+    **dict.fromkeys(("teaching-guide", "lessons-guide"), 1.5),
     **dict.fromkeys(("wallet", "saves", "faults", "attacks", "glossary"), 1.5),
     **dict.fromkeys(("README", "keys", "commands", "rules", "scenarios", "measurements", "report"), _REFERENCE),
 }

@@ -1,4 +1,4 @@
-"""The lessons in docs/lessons.md work as they are printed, and a slip in one gives one message."""
+"""The lessons in the manual work as they are printed, and a slip in one gives one message."""
 
 import re
 from pathlib import Path
@@ -8,9 +8,10 @@ from click.testing import CliRunner
 
 from app.cli.root import cli
 from app.course.validation import InvalidLesson, parse_lesson
+from tests.helpers.manual_pages import get_blocks
 
-GUIDE = (Path(__file__).parents[3] / "docs/lessons.md").read_text(encoding="utf-8")
-ROLLUPS, MARGIN, PARTITIONS, *_ = re.findall(r"^```toml\n(.*?)^```", GUIDE, re.MULTILINE | re.DOTALL)
+[ROLLUPS] = get_blocks("docs/lessons-guide.md", "toml")
+MARGIN, PARTITIONS, *_ = get_blocks("docs/lessons.md", "toml")
 LINES = f"{ROLLUPS}\n{MARGIN}".splitlines()
 
 

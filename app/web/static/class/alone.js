@@ -28,6 +28,6 @@ export function BrowserCard({ isUnsaved }) {
     h("h2", null, "This class"),
     !isUnsaved && h("p", null, KEPT),
     Action("erase", "Delete this class", erase),
-    h("p", null, h("a", { href: "manual/teaching.html", target: "_blank" }, "The guide for teachers")),
+    h("p", null, h("a", { href: "manual/teaching-guide.html", target: "_blank" }, "The guide for teachers")),
   );
 }

@@ -48,7 +48,7 @@ function Teaching() {
       "Give your students the link to a lesson. It works on phones, and everyone has a network of their own.",
     ),
     h("p", null, "If you install it, your whole class can join one network, and you can ask questions."),
-    h("p", null, h("a", { href: "manual/teaching.html" }, "The guide for teachers")),
+    h("p", null, h("a", { href: "manual/teaching-guide.html" }, "The guide for teachers")),
     h("p", null, h("a", { href: "manual/lesson-notes.html" }, "Notes for each lesson, with the answers")),
   );
 }

@@ -6,6 +6,9 @@ from app.views.manual.pages import read_pages
 from app.views.manual.search import search
 
 FIRST_HITS = {
+    "wallet": "wallet-guide",
+    "teaching": "teaching-guide",
+    "write a lesson": "lessons-guide",
     "revoke": "wallet",
     "recovery phrase": "wallet",
     "Why does my payment wait?": "wallet",
