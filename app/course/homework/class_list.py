@@ -61,6 +61,8 @@ NOBODY: Final = (
     r"test student|datum|punkte|(klassen)?durchschnitt|summe|moyenne|fecha|puntos|promedio"
 )
 """Rows of gradebooks that aren't students."""
+NUMBER_SIGN: Final = "#"
+"""A heading that ends with it, such as “Student #”, is that of numbers."""
 CANVAS_POINTS: Final = "Points Possible"
 REMARK: Final = r":|\d\D*\s\w|\d{4}"
 """Found in lines such as “Total: 25 students” or “Printed on 1 September”, but in few names."""
@@ -373,7 +375,7 @@ def _find_repeated(row: list[str]) -> str:
     """Return a heading for names that an earlier column has too, with any number, as in a class in two halves."""
     seen = set()
     for cell in row:
-        plain = re.sub(r"[\W\d_]+", " ", cell).strip()
+        plain = cell if cell.endswith(NUMBER_SIGN) else re.sub(r"[\W\d_]+", " ", cell).strip()
         if plain.casefold() in seen and _read_heading(plain) != "other" and _read_heading(cell) != "second":
             return cell
         seen.add(plain.casefold())
@@ -389,7 +391,7 @@ def _read_heading(cell: str) -> str:
     text = re.sub(r"\b(first|given|fore|preferred|last|family|sur)[ _-]?names?\b", r"\1", text)
     words = set(re.findall(r"[^\W\d_]+", text))
     kinds = {next((kind for kind, form in HEADINGS.items() if re.fullmatch(form, word)), "other") for word in words}
-    if "other" in kinds or not kinds - {""} or re.search(r"\d", cell):
+    if "other" in kinds or not kinds - {""} or re.search(r"\d", cell) or cell.endswith(NUMBER_SIGN):
         return "other"
     parts = kinds & {"first", "usual", "last"}
     if "preferred" in kinds and "last" not in parts:

@@ -23,6 +23,8 @@ LISTS = {
     "French": "Nom\tPrénom\nRuiz\tAna\nRuiz\tPat\nMüller\tZoë",
     "Russian": "Фамилия;Имя\nRuiz;Ana\nRuiz;Pat\nMüller;Zoë",
     "a number": "No;Name\n1;Ana Ruiz\n2;Pat Ruiz\n3;Zoë Müller",
+    "a number sign": "Student;Student #\nAna Ruiz;1001\nPat Ruiz;1002\nZoë Müller;1003",
+    "a number sign first": "Student #;Student\n1001;Ana Ruiz\n1002;Pat Ruiz\n1003;Zoë Müller",
     "no heading": "1;Ana;Ruiz;3b\n2;Pat;Ruiz;3b\n3;Zoë;Müller;3c",
     "whole names and teams": "Ana Ruiz,Red\nPat Ruiz,Blue\nZoë Müller,Red",
     "sep": "sep=;\nName;Group\nAna Ruiz;3b\nPat Ruiz;3b\nZoë Müller;3c",
