@@ -22,12 +22,15 @@ from app.cli.sources import is_scenario, link_source, read_save, read_scenario, 
 from app.run.classes.links import find_class
 from app.run.classes.migration import find_class_of, migrate
 from app.run.classes.record import ClassIsOpen, ClassRecord, check_is_free, find_record, read_records
+from app.run.differences import read_saved_setup
 from app.run.saves.last_run import find_save, is_requested, link_continued, open_session, save_killed
 from app.run.saves.saved_classes import (
     continue_class,
     describe_later,
     find_later,
+    find_network,
     find_run,
+    keeps_nodes,
     name_serve,
     open_class,
     seat_class,
@@ -190,11 +193,19 @@ def _open_class(request: ServeRequest, saves: Saves, wanted: Scenario, on_progre
         if name := _keep(saves, earlier.document, "The smaller network"):
             note(f"The smaller network is saved as “{name}”.")
     elif earlier is not None and 0 < earlier.document["scenario"].get("seats", 0) < world.seat_count:
-        note(
-            f"The class now has room for {world.seat_count}. When the lesson ends, its payments will be replayed on a "
-            "larger network. Rewards may then differ, and your page will name any unpaid payment."
-        )
+        note(f"The class now has room for {world.seat_count}. {_describe_later_growth(saves, record)}".rstrip())
     return session
+
+
+def _describe_later_growth(saves: Saves, record: ClassRecord) -> str:
+    """Return what more places mean for a class's own network; empty if it keeps its nodes."""
+    network = find_network(list_states(saves), record)
+    if network is None or keeps_nodes(read_saved_setup(network.document)):
+        return ""
+    return (
+        "When the lesson ends, its payments will be replayed on a larger network. "
+        "Rewards may then differ, and your page will name any unpaid payment."
+    )
 
 
 def _enter_class(request: ServeRequest, saves: Saves, session: Session, on_progress: Progress) -> Session:

@@ -149,6 +149,11 @@ def is_designed(scenario: Scenario) -> bool:
     return scenario.kind != "lesson" and (has_own_nodes or scenario.network.topology == "explicit")
 
 
+def keeps_nodes(scenario: Scenario) -> bool:
+    """Return whether a scenario makes room for more people with seats, and not with nodes."""
+    return bool(scenario.seats) or is_designed(scenario)
+
+
 def size_for_class(scenario: Scenario, settings: Sequence[str]) -> Scenario:
     """Return a scenario with enough nodes or seats for a class, unless their number was set."""
     key = "seats" if is_designed(scenario) else "network.nodes"
@@ -192,7 +197,7 @@ def prepare_growth(session: Session, count: int, *, adds_seats: bool = False) ->
     """
     run = session.simulation
     assert isinstance(run.scenario, Scenario)
-    key = "seats" if adds_seats or run.world.setup.seats or is_designed(run.scenario) else "network.nodes"
+    key = "seats" if adds_seats or keeps_nodes(run.scenario) else "network.nodes"
     copy = build(apply_settings(run.scenario, [f"{key}={count}"]), run.seed, rules_version=run.rules_version)
     repeat: Callable[[], list[Bookmark]] = partial(_repeat_exactly, copy, [*run.log], run.now_us)
     if key != "seats":

@@ -63,7 +63,7 @@ def test_the_shown_command_continues_its_class_and_a_full_one_grows(serve) -> No
     kill(second)
 
     grown = serve(*read_arguments(page["warnings"][0]))
-    assert "now has room for 24" in grown.output.read_text()
+    assert "now has room for 24. When the lesson ends" in grown.output.read_text()
     join(grown, "Zoe")
     ask(grown, "DELETE", "/class/lesson").raise_for_status()
     kill(grown)
@@ -75,6 +75,20 @@ def test_the_shown_command_continues_its_class_and_a_full_one_grows(serve) -> No
     kill(again)
     larger = serve(*read_arguments(page["command"]), "--set", "network.nodes=30")
     assert "now has 30 nodes" in larger.output.read_text()
+
+
+@pytest.mark.parametrize("lesson", ["", "forks"])
+def test_a_designed_network_only_gains_seats(serve, lesson: str) -> None:
+    first = serve("--class", "--new", "cafe")
+    join(first, "Zoe")
+    if lesson:
+        ask(first, "PUT", "/class/lesson", name=lesson).raise_for_status()
+    kill(first)
+
+    grown = serve("--class", "--set", "network.nodes=60")
+    printed = grown.output.read_text()
+    assert "The class now has room for 60." in printed
+    assert "larger network" not in printed
 
 
 def test_a_class_can_be_exported_without_the_notes_of_any_of_its_runs(serve, tmp_path: Path) -> None:
