@@ -23,6 +23,7 @@ NODE_KEYS: Final = ("node", "other", "senders", "receivers", "members", "groups"
 PERSON_KEYS: Final = {"pay": ("from", "to"), "double-spend": ("victim",)}
 _IN_COINS: Final = re.compile(rf"(.+?)\s*{COIN_SYMBOL}", re.IGNORECASE)
 _NUMBER: Final = re.compile(r"\s*[-+]?[\d.]+\s*")
+_THOUSANDS: Final = re.compile(r"[1-9]\d{0,2}(\s\d{3})+(\.\d*)?")
 _MAX_DEPTH: Final = 2
 Event = dict[str, Any]
 
@@ -183,11 +184,12 @@ def read_coins(value: Any, decimals: int) -> str:
     """Return ``12``, ``0.50`` or ``"12 CR"`` as a decimal number in one spelling. Raises InvalidInput."""
     text = format(Decimal(str(value)), "f") if isinstance(value, float) else str(value).strip()
     number = found[1] if (found := _IN_COINS.fullmatch(text)) else text
+    has_stray_space = len(number.split()) > 1 and not _THOUSANDS.fullmatch(number)
     number = number.rstrip("0").removesuffix(".") if "." in number else number
     units = 0
     with suppress(InvalidInput):
         units = parse_amount(number, decimals)
-    if not units:
+    if has_stray_space or not units:
         raise InvalidInput("coins", value, f"a positive number with at most {decimals} decimals, such as 12 or 0.5")
     whole, fraction = divmod(units, 10**decimals)
     return f"{whole}.{fraction:0{decimals}d}".rstrip("0").removesuffix(".")

@@ -128,6 +128,7 @@ def test_a_payment_that_cannot_be_made_is_recorded_as_refused(change, reason):
         ('"Cafe"', "99", 10, "traffic.people is 24"),
         ('"Cafe"', '"n06"', 10, "from 0 to 5"),
         ("12.5", "-1", 10, "positive"),
+        ("12.5", '"12 50"', 10, "such as 12 or 0.5"),
         ('"mallory north', '"malory north', 11, "Did you mean 'Mallory'?"),
         ('"mallory north', '"bob north', 11, "Mallory, North, n00 to n05"),
         ('"Cafe"', '"Nroth"', 10, "Did you mean 'North'?"),
