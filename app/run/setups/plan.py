@@ -92,6 +92,7 @@ def _read_command(scenario: Scenario, words: str) -> dict[str, Any]:
     """Return the table of an event without its time."""
     for pattern in _PAYMENTS:
         if payment := pattern.fullmatch(words):
+            _check_coins_are_whole(scenario, payment)
             return {"command": "pay"} | {key: text for key, text in payment.groupdict().items() if text}
     kind, *rest = words.split()
     if "pays" in rest or "pay" in (kind, *rest):
@@ -102,6 +103,14 @@ def _read_command(scenario: Scenario, words: str) -> dict[str, Any]:
         return table
     pairs = (word.partition("=") if "=" in word else ("node", "", word) for word in rest)
     return {"command": kind.lower()} | {key: _read_value(value) for key, _, value in pairs}
+
+
+def _check_coins_are_whole(scenario: Scenario, payment: re.Match[str]) -> None:
+    """Refuse ``Ana pays Café 1 250``, which would pay 250 coins to a new person called ``Café 1``."""
+    may_be_split = payment.end("to") < payment.start("coins") and re.search(r" \d+$", payment["to"])
+    if may_be_split and _find_known(*read_names(scenario), payment["to"]) is None:
+        sentence = "Write the coins without spaces, or before the name, as in 'Ana pays 1250 to Café'."
+        raise InvalidInput("line", payment[0], "a payment", sentence=sentence)
 
 
 def _introduce(scenario: Scenario, names: list[str]) -> tuple[Scenario, str]:

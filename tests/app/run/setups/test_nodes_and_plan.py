@@ -73,6 +73,7 @@ def test_a_line_of_the_plan_is_read_as_it_is_written(typed, written):
     [
         ("Ana pays Café 12", "Write a time"),
         ("10s Ana pays Café", "how many coins"),
+        ("10s Ana pays Café 1 250", "without spaces"),
         ("10s Ana pays cr1abc 3", "address"),
         ("10s partition Malory", "Mallory"),
     ],
@@ -91,6 +92,14 @@ async def fill(app, pilot, title, **values):
         await pilot.press("end", "ctrl+u", *value)
     await pilot.press("enter")
     await app.wait_until(lambda: app.screen is not dialog)
+
+
+def test_a_name_may_end_in_a_number():
+    planned = plan_line(CAFE, "10s Ana pays 250 to Shop 1").scenario
+    assert list_lines(plan_line(planned, "20s Ana pays Shop 1 250").scenario)[:2] == [
+        "10s Ana pays Shop 1 250",
+        "20s Ana pays Shop 1 250",
+    ]
 
 
 def test_a_payment_through_a_node_that_has_not_joined_is_warned_of():
