@@ -33,8 +33,9 @@ class Cast:
         self.you = you
         self.now_s = self.ledger.start_s + session.cursor_us // SECOND
         """The timestamp that a contract would read."""
-        self.is_class = bool(self.world.tables.owners or session.tag.class_id) or session.send is not None
-        self._is_lesson = session.is_lesson
+        is_class = bool(self.world.tables.owners or session.tag.class_id) or session.send is not None
+        self.has_actors = not (is_class or session.is_lesson)
+        """Whether simulated people can act on a button. That would be unfair where marks or scores count."""
 
     @cached_property
     def people(self) -> dict[Address, Signer]:
@@ -49,10 +50,8 @@ class Cast:
         return [self.write_name(address) for address in islice(others, count)]
 
     def find_actor(self, addresses: Iterable[Address]) -> Address | None:
-        """Return the first of these who is simulated, and so can act on a button. That would be unfair where marks or
-        scores depend on the run.
-        """
-        if self.is_class or self._is_lesson:
+        """Return the first of these who is simulated, and so can act on a button."""
+        if not self.has_actors:
             return None
         return next((address for address in addresses if address in self.people), None)
 

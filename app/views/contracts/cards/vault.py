@@ -42,7 +42,7 @@ class Proposal(NamedTuple):
 
 def _list_questions(cast: Cast) -> list[Question]:
     owners = [YOU, *cast.list_others(2)]
-    able = 1 + len(cast.holders.participants.keys() - {cast.you}) if cast.is_class else len(owners)
+    able = len(owners) if cast.has_actors else 1 + len(cast.holders.participants.keys() - {cast.you})
     return [
         Question("owners", "owners", ", ".join(owners), "names, with commas between them"),
         Question("threshold", "how many must sign", str(min(2, able)), "a number"),
@@ -58,8 +58,9 @@ def _list_steps(answers: Answers) -> list[Step]:
     threshold = answers.read_count("threshold", len(owners))
     if cast.you not in owners:
         raise refuse("owners", f"Add “{YOU}”. Only owners can propose a payment, so your coins would be out of reach.")
-    if cast.is_class and threshold > sum(owner not in cast.people for owner in owners):
-        raise refuse("owners", "Simulated people don't sign in a class, so the coins could never leave. Name others.")
+    if not cast.has_actors and threshold > sum(owner not in cast.people for owner in owners):
+        reason = "Simulated people don't sign in a class or a lesson, so the coins could never leave."
+        raise refuse("owners", f"{reason} Name others, or let fewer sign.")
     delay_s = answers.read_span_s("delay", least_s=0)
     coins = answers.read_coins("coins")
     names = ", ".join(map(cast.name_in_full, owners))

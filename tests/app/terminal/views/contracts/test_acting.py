@@ -4,6 +4,9 @@ from functools import partial
 
 import pytest
 
+from app.course.catalogue import find_lesson
+from app.course.runs import build_start
+from app.run.sharing import write_line
 from app.terminal.views.contracts.card_dialogs import PlanReview
 from app.timeline.locations import Location, write_subject
 from chain.simulation.commands import Heal, MineBlock, Partition, TakeNode
@@ -168,6 +171,22 @@ async def test_in_a_class_no_simulated_person_acts_and_classmates_own_the_vault(
         await player.fill(threshold="3")
         await player.press("enter")
         await player.see("Simulated people don't sign in a class")
+
+
+async def test_in_a_lesson_the_vault_needs_no_signature_of_a_simulated_person(tmp_path):
+    start = build_start(find_lesson("contract"))
+    async with play_cards(tmp_path, (120, 36), write_line(start, start.now_us)) as player:
+        while player.session.catch_up_us is not None:
+            player.session.tick(0.1)
+        await player.advance(0)
+        await player.press("escape")
+        await player.set_up("vault")
+        await player.take("Propose a payment")
+        await player.run_until("Any owner can now send it")
+        await player.open_card("vault")
+        await player.fill(threshold="2")
+        await player.press("enter")
+        await player.see("Simulated people don't sign in a class or a lesson")
 
 
 async def test_captions_open_on_the_contract_and_the_tab_that_they_showed(tmp_path):
