@@ -427,10 +427,11 @@ async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, pro
                 unsent.remove(proposal)
                 app.show_notice("The partially signed payment has been deleted.")
                 return False
-            if choice == "sign" and await unlock(app, "Unlock the wallet to sign."):
-                proposal = app.wallets.sign_proposal(proposal)
-            elif choice in ("more", "file"):
-                proposal = await _ask_proposal(app, proposal, is_file=choice == "file") or proposal
+            with _pause_to_replace(app, proposal.transaction):
+                if choice == "sign" and await unlock(app, "Unlock the wallet to sign."):
+                    proposal = app.wallets.sign_proposal(proposal)
+                elif choice in ("more", "file"):
+                    proposal = await _ask_proposal(app, proposal, is_file=choice == "file") or proposal
         except ChainroomError as error:
             problem = f"✖ {describe_error(error)}"
 

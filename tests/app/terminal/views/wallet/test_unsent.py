@@ -2,6 +2,7 @@
 
 import pytest
 from msgspec.structs import replace
+from textual.widgets import Input
 
 from app.base.storage.errors import StorageError
 from app.terminal.shell.forms import Dialog
@@ -153,3 +154,23 @@ async def test_all_buttons_fit_a_narrow_window(home):
         await player.see("[s] Sign", "[y] Copy", "[w] File", "[p] Paste", "[f] Read", "Delete", "[↵] Send")
         await player.click("Delete")
         await player.see("This deletes the payment")
+
+
+@pytest.mark.parametrize("key", ["s", "f"], ids=["password", "file"])
+async def test_the_run_waits_while_the_signatures_for_a_cancellation_are_collected(home, key):
+    async with play_with_coins(home) as player:
+        await fund_multisig(player)
+        await sign_payment(player, "8")
+        await player.sign()
+        await player.advance(1)
+        player.app.wallets.lock()
+        player.session.is_playing = True
+        await player.press("escape", "x")
+        await player.see("old fee", "new fee")
+        await player.press(key)
+        await player.until(lambda: isinstance(player.app.screen.focused, Input))
+        assert not player.session.is_playing
+        await player.press("escape")
+        await player.expect(ProposalDialog)
+        await player.press("escape")
+        await player.until(lambda: player.session.is_playing)
