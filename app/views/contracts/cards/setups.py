@@ -115,12 +115,11 @@ class Setups:
         *,
         needs_faucet: bool,
     ) -> None:
-        """Take the signed steps of a new setup, or the remaining ones of the card's open setup."""
+        """Take the signed steps of a new setup, or the remaining ones of an open one. Raises ChainroomError."""
         pairs = list(zip(plan.planned, signed, strict=True))
         steps = [SetupStep(planned.step.words, planned.step.contract, one.id) for planned, one in pairs]
         if card in self.open:
-            remaining = iter(steps)
-            steps = [old.step if old.state == "done" else next(remaining) for old in self.read(card).steps]
+            steps = self._join_earlier(self.read(card), steps)
         self.open[card] = Setup(card, self._purse.session.tag.id, plan.sender, dict(texts), tuple(steps))
         self._store(card, self.open[card])
         self.problems.pop(card, None)
@@ -131,6 +130,14 @@ class Setups:
         except ChainroomError as error:
             self.stop(f"The faucet sent no coins: {describe_error(error)}")
         self.send_due()
+
+    def _join_earlier(self, progress: Progress, remaining: Sequence[SetupStep]) -> list[SetupStep]:
+        """Return the steps that are done, with new ones for the others. Raises ChainroomError if those don't fit."""
+        is_as_planned = progress.count_steps("done") + len(remaining) == len(progress.steps)
+        if not (is_as_planned and self.is_stopped(progress)):
+            raise ChainroomError("Nothing was sent, because the chain has changed under an earlier step of the setup.")
+        new = iter(remaining)
+        return [old.step if old.state == "done" else next(new) for old in progress.steps]
 
     def stop(self, problem: str = "") -> None:
         """Drop the transactions that are held back."""

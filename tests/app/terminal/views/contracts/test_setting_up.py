@@ -215,6 +215,51 @@ async def test_a_cancelled_step_stops_what_needs_it_and_a_faster_copy_does_not(t
         assert read_state(player, "pool") == WORKING["pool"]
 
 
+@pytest.mark.parametrize("is_in_review", [True, False])
+async def test_going_on_sends_nothing_once_a_reorg_has_undone_an_earlier_step(tmp_path, is_in_review):
+    Keystore(tmp_path / "wallet.json", cost=CHEAPEST).create(Secret(PHRASE), Secret(PASSWORD), label="Maya")
+    async with play_cards(tmp_path, (120, 36), "quiet") as player:
+
+        async def mine(node):
+            player.app.submit(MineBlock(node))
+            await player.advance(5)
+
+        async def undo_first_step():
+            await mine(3)
+            await mine(3)
+            player.app.submit(Heal())
+            await player.advance(10)
+
+        player.app.wallets.unlock(Secret(PASSWORD))
+        player.app.payments.request_coins(player.app.wallets.account.address)
+        await mine(0)
+        player.app.submit(Partition(where="n00"))
+        await player.sign_card("token")
+        await player.click("Send no more")
+        await mine(0)
+        player.app.wallets.lock()
+        await player.click("Go on …")
+        await player.see("2 transactions")
+        if is_in_review:
+            await undo_first_step()
+            await player.see("3 transactions")
+        await player.press("enter")
+        await player.expect(UnlockDialog)
+        if not is_in_review:
+            await undo_first_step()
+        await player.type(PASSWORD)
+        await player.press("enter")
+        await player.see("Nothing was sent")
+        await mine(0)
+        player.app.wallets.unlock(Secret(PASSWORD))
+        await go_on(player, "2 transactions")
+        await player.until(lambda: not player.view.setting_up.setups.read("token").count_steps("unsent"))
+        await mine(0)
+        await player.finish("token")
+        assert read_state(player, "token") == WORKING["token"]
+        assert len(player.view._deployed) == 1
+
+
 async def test_a_setup_goes_on_after_a_restart(tmp_path):
     async with play_cards(tmp_path, scenario=None) as player:
         await player.sign_card("deed")
