@@ -42,7 +42,7 @@ class Proposal(NamedTuple):
 
 def _list_questions(cast: Cast) -> list[Question]:
     owners = [YOU, *cast.list_others(2)]
-    able = len(owners) if cast.has_actors else 1 + len(cast.holders.participants.keys() - {cast.you})
+    able = len(owners) if cast.has_actors else 1  # a participant may have only a phone, which calls no vault
     return [
         Question("owners", "owners", ", ".join(owners), "names, with commas between them"),
         Question("threshold", "how many must sign", str(min(2, able)), "a number"),

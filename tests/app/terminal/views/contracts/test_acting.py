@@ -173,6 +173,15 @@ async def test_in_a_class_no_simulated_person_acts_and_classmates_own_the_vault(
         await player.see("Simulated people don't sign in a class")
 
 
+async def test_in_a_class_the_prefilled_vault_needs_no_signature_from_a_phone(tmp_path):
+    async with play_cards(tmp_path, (120, 36)) as player:
+        player.app.submit(TakeNode(3, "Ada", Address(bytes(range(20)))))
+        await player.set_up("vault")
+        await player.take("Propose a payment")
+        await player.run_until("Proposed: |Signed: ")
+        assert "Any owner can now send it" in player.text
+
+
 async def test_in_a_lesson_the_vault_needs_no_signature_of_a_simulated_person(tmp_path):
     start = build_start(find_lesson("contract"))
     async with play_cards(tmp_path, (120, 36), write_line(start, start.now_us)) as player:
