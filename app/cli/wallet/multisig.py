@@ -12,7 +12,7 @@ from app.base.storage.texts import read_text
 from app.cli.base import TargetFile, json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.wallet import LIMIT_BYTES, find_account, get_fields, name_account, open_wallets, suggest_command, wallet
-from app.cli.wallet.preview import print_preview
+from app.cli.wallet.preview import print_preview, yes_option
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.run.contracts.calls import describe_call
 from app.run.contracts.contracts import get_library
@@ -112,7 +112,8 @@ def _create(label: str, keys: tuple[str, ...], threshold: int, not_before: str, 
 @run_options
 @click.option("--memo", default="", help="Public note.")
 @click.option("--tip", type=click.IntRange(0, 10**9), default=NORMAL_TIP, help="Tip in units per gas.")
-def _propose(account: str, to: str, amount: str, target: Path, memo: str, tip: int, run: SavedRun) -> None:
+@yes_option
+def _propose(account: str, to: str, amount: str, target: Path, memo: str, tip: int, yes: bool, run: SavedRun) -> None:
     """Write an unsigned payment of AMOUNT coins from ACCOUNT to TO into the new file TARGET. Needs no password."""
     wallets = open_wallets()
     chosen = find_account(wallets.keystore, account)
@@ -128,7 +129,7 @@ def _propose(account: str, to: str, amount: str, target: Path, memo: str, tip: i
     action = Transfer(find_payee(wallets, lambda: payments, to), units, memo)
     (fee,) = payments.get_fees(chosen, action, tips={"own": tip})
     draft = payments.prepare(chosen, action, fee)
-    print_preview(payments, draft)
+    print_preview(payments, draft, accepts_loss=yes)
     _write_proposal(build_proposal(draft.transaction, ledger), target)
 
 

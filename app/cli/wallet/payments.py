@@ -17,7 +17,7 @@ from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
 from app.cli.wallet import account_option, find_account, get_fields, open_wallets, suggest_command, wallet
 from app.cli.wallet.payment_list import read_payment_list
-from app.cli.wallet.preview import print_list, print_preview
+from app.cli.wallet.preview import print_list, print_preview, yes_option
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_node_head
@@ -211,6 +211,7 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
 @click.option("--memo", default="", help="Public note. With --many, it is used for lines that have no memo.")
 @click.option("--tip", type=click.IntRange(0, 10**9), default=NORMAL_TIP, help="Tip in units per gas.")
 @click.option("--at", "moment", metavar="WHEN", help=f"First continue the run until this moment: {MOMENTS}.")
+@yes_option
 @password_options
 @json_option
 def send_coins(
@@ -224,6 +225,7 @@ def send_coins(
     memo: str,
     tip: int,
     moment: str | None,
+    yes: bool,
     password: PasswordSource,
     as_json: bool,
     run: SavedRun,
@@ -272,7 +274,7 @@ def send_coins(
         draft = payments.prepare(payer, action, fee)
         if is_max:
             draft = payments.renew(draft._replace(is_max=True))
-        print_preview(payments, draft)
+        print_preview(payments, draft, accepts_loss=yes)
         sent = payments.sign(draft)
         payments.submit(sent)
     elif isinstance(action, Transfer):

@@ -6,7 +6,6 @@ import re
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 from click.testing import Result
@@ -390,7 +389,10 @@ def test_send_warns_of_a_lookalike(chainroom: Chainroom, run: str) -> None:
     first = chainroom("wallet", "send", shop, "1", *options, stdin=PASSWORD)
     assert "This is your first payment" in first.stderr
     assert "resembles" not in first.stderr
-    second = chainroom("wallet", "send", twin, "2", *options, stdin=PASSWORD)
+    refused = chainroom("wallet", "send", twin, "2", *options, stdin=PASSWORD)
+    assert (refused.exit_code, refused.stdout) == (1, "")
+    assert "resembles" in refused.stderr
+    second = chainroom("wallet", "send", twin, "2", "--yes", *options, stdin=PASSWORD)
     assert f"[{twin[8:-4]}]" in second.stderr
     assert "You pay 2 CR" in second.stderr
     assert json.loads(second.stdout)["amount"] == 2 * 10**9
@@ -432,7 +434,7 @@ def test_a_password_file_that_ends_in_a_space_makes_no_wallet_but_opens_one(chai
 
 @pytest.mark.parametrize(("answer", "is_sent"), [("", False), ("y", True)])
 def test_send_asks_at_a_terminal_before_coins_are_lost(chainroom, run, monkeypatch, answer, is_sent):
-    monkeypatch.setattr("app.cli.wallet.preview.sys", SimpleNamespace(stdin=SimpleNamespace(isatty=lambda: True)))
+    monkeypatch.setattr("app.cli.wallet.preview.can_ask", lambda: True)
     file = get_wallet_file().with_name("password.txt")
     file.write_text(PASSWORD)
     result = chainroom(
@@ -441,6 +443,22 @@ def test_send_asks_at_a_terminal_before_coins_are_lost(chainroom, run, monkeypat
     assert "lost for good" in result.stderr
     assert (result.exit_code == 0) == is_sent
     assert ("-1" in chainroom("wallet", "history", "--run", run).stdout.replace("−", "-")) == is_sent
+
+
+@pytest.mark.parametrize("is_list", [False, True])
+def test_a_script_loses_no_coins_unless_it_says_yes(chainroom, run, tmp_path, is_list):
+    nobody = encode_address(bytes(20))
+    (tmp_path / "list.csv").write_text(f"Mei,1\n{nobody},1\n")
+    payment = ("--many", tmp_path / "list.csv") if is_list else (nobody, "1")
+    send = ("wallet", "send", *payment, "--run", run, "--password-stdin")
+    before = chainroom("saves", "show", run, "--json").stdout
+    refused = chainroom(*send, stdin=PASSWORD)
+    assert refused.exit_code == 1
+    assert "lost for good" in refused.stderr
+    assert "add --yes" in refused.stderr
+    assert chainroom("saves", "show", run, "--json").stdout == before
+    assert chainroom(*send, "--yes", stdin=PASSWORD).exit_code == 0
+    assert "zero address" in chainroom("wallet", "history", "--run", run).stdout
 
 
 def test_a_damaged_address_book_pays_no_namesake_of_a_contact(chainroom, run):

@@ -399,6 +399,10 @@ def test_two_wallets_sign_a_multisig_payment(
     assert made["address"] == theirs["address"], "the order of the keys does not matter"
     do("send", "Both", "50", "--run", run, "--faucet")
     files = [tmp_path / f"{name}.json" for name in ("plain", "mine", "theirs", "whole")]
+    burn = ("multisig", "propose", "Both", encode_address(bytes(20)), "20", tmp_path / "burn.json", "--run", run)
+    assert "add --yes" in chainroom("wallet", *burn).stderr
+    assert not (tmp_path / "burn.json").exists()
+    do(*burn, "--yes")
     do("multisig", "propose", "Both", "Main", "20", tmp_path / "own.json", "--run", run)
     do("multisig", "propose", "Both", TO, "20", files[0], "--run", run, "--memo", "rent")
     check_failure(
@@ -643,7 +647,8 @@ def test_ones_own_token_is_not_paid_by_a_bare_name_and_spoils_no_list(
         check_failure(chainroom("wallet", "send", bare, "1", *options, stdin=PASSWORD), "whole name: Waffle (token)")
     file = tmp_path / "list.csv"
     file.write_text(f"Waffle (token)\nRecipient,Amount\n{TO},1\nWaffle (token),2\n")
-    assert json.loads(do("send", "--many", file, *options, stdin=PASSWORD))["to"] == [TO, encode_address(token)]
+    sent = do("send", "--many", file, "--yes", *options, stdin=PASSWORD)
+    assert json.loads(sent)["to"] == [TO, encode_address(token)]
 
 
 def test_the_name_of_a_scenarios_contract_spoils_no_list(
@@ -672,7 +677,9 @@ def test_a_contract_is_paid_only_by_its_whole_name(
     check_failure(refused, name)
     assert "cr1" not in refused.stderr  # an example would be a stranger's address
     check_failure(chainroom("wallet", "send", "MAI", *options, stdin=PASSWORD), "Did you mean Main? For the contract")
-    assert f"sent 1 CR to {encode_address(token)}" in do("send", name, *options, stdin=PASSWORD)
+    kept = chainroom("wallet", "send", name, *options, stdin=PASSWORD)
+    assert (kept.exit_code, "may be stuck" in kept.stderr, "add --yes" in kept.stderr) == (1, True, True)
+    assert f"sent 1 CR to {encode_address(token)}" in do("send", name, "--yes", *options, stdin=PASSWORD)
     for word in ("pizza", encode_address(token)[:8]):
         assert f"→ {name}" in do("history", "--run", "pizza", "--search", word)
     assert "Pizza" not in do("history", "--run", "pizza", "--json") + do("history", "--run", "pizza", "--csv", "-")
