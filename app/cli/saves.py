@@ -87,6 +87,7 @@ def show_save(save: str, as_json: bool) -> None:
     """Show the details of SAVE, a name or the path of a .json file, with its captions and your notes."""
     from app.base.storage.saves import read_entry
     from app.cli.sources import is_path, read_save
+    from app.run.caption_labels import read_caption
     from chain.units import TimeUs, format_time
 
     document = read_save(save)
@@ -99,9 +100,9 @@ def show_save(save: str, as_json: bool) -> None:
     rows += [(key, f"{length} entries") for key, length in lengths.items()]
     slides = _list_captions(document)
     for number, slide in enumerate(slides, 1):
-        rows.append((f"caption {number}", f"{format_time(slide.time_us)}  {slide.name}"))
+        rows.append((f"caption {number}", f"{format_time(slide.time_us)}  {read_caption(slide)}"))
         rows += [("  note", slide.note)] if slide.note else []
-    captions = [{"time_us": slide.time_us, "caption": slide.name, "note": slide.note} for slide in slides]
+    captions = [{"time_us": slide.time_us, "caption": read_caption(slide), "note": slide.note} for slide in slides]
     print_result(as_json, {**get_fields(entry), "counts": lengths, "captions": captions}, rows)
 
 

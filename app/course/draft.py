@@ -17,6 +17,7 @@ import msgspec
 from app.base.formatting import format_amount, plural
 from app.base.text import clean_lines
 from app.run.address_holders import Holders
+from app.run.caption_labels import read_caption
 from app.run.commands.command_words import name_command
 from app.run.faults.syntax import write_fault
 from app.run.sharing import write_line
@@ -84,7 +85,8 @@ def _shorten(text: str, letters: int) -> str:
 
 
 def _clean_bookmark(bookmark: Bookmark) -> Bookmark:
-    return Bookmark(bookmark.time_us, _shorten(bookmark.name, TEXT_LETTERS), note=_shorten(bookmark.note, NOTE_LETTERS))
+    text = _shorten(read_caption(bookmark), TEXT_LETTERS)
+    return Bookmark(bookmark.time_us, text, note=_shorten(bookmark.note, NOTE_LETTERS))
 
 
 def _quote(value: object) -> str:

@@ -3,12 +3,9 @@
 from typing import NamedTuple
 
 from app.base.formatting import format_clock_seconds
-from app.run.differences import list_differences, name_sides
 from app.run.protocols.presentation import find_presentation
 from app.run.session import Session
 from app.run.tag import RunTag
-from chain.replay import Bookmark
-from chain.scenario import Scenario
 
 
 class Origin(NamedTuple):
@@ -45,18 +42,6 @@ def choose_name(tag: RunTag, origin: Origin) -> str:
     if tag.branched_us is not None:
         return f"branch at {name_time(tag.branched_us)}"
     return save_name or origin.scenario
-
-
-def name_origin(session: Session, bookmark: Bookmark) -> str:
-    """Return the setup for which a bookmark was written; empty if that is the run's own."""
-    if len(session.copied_origins) == len(session.bookmarks):
-        return session.copied_origins[session.bookmarks.index(bookmark)]
-    written = session.bookmark_setups.get((bookmark.time_us, bookmark.name))
-    own = session.simulation.scenario
-    if written is None or not isinstance(own, Scenario) or not list_differences(written, own):
-        return ""
-    side, _ = name_sides(written, own)
-    return side.name
 
 
 def add_number(name: str, number: int) -> str:

@@ -23,7 +23,6 @@ from app.run.tag import RunTag
 from app.run.work import RESULT, name_bookmarks, name_part
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.replay import Bookmark
-from chain.scenario import Scenario
 from chain.simulation import payees
 from chain.simulation.commands import Command, DoubleSpend, MineBlock, RequestCoins, SetPayee, SubmitTransaction
 from chain.simulation.simulation import Failure, Simulation
@@ -76,10 +75,6 @@ class Session(Playback):
     """Why the remote run can't be followed at the moment, as a sentence, or empty."""
     is_copy: bool = False
     """Whether the run belongs to another program, whose commands and clock it follows."""
-    copied_origins: Sequence[str] = ()
-    """What ``name_origin`` (names.py) returns for each bookmark in that program, if any is from another setup."""
-    bookmark_setups: dict[tuple[int, str], Scenario] = field(default_factory=dict)
-    """For each bookmark from a future with another scenario, by its time and name, what it was written for."""
     has_own_account: bool = False
     """Whether the user has turned to an account of their own. Until then, a recording's future shows the story's."""
     own_from: int = -1
@@ -89,16 +84,8 @@ class Session(Playback):
         super().__post_init__()
         self.tag.is_visit |= self.replay is not None or bool(self.simulation.scenario.kind)
         self.known_parts = self.list_parts()
-        if self.parent is not None:
-            self._inherit_bookmarks(self.parent)
         if self.own_from < 0:
             self.own_from = len(self.simulation.log)
-
-    def _inherit_bookmarks(self, parent: Session) -> None:
-        setup = parent.simulation.scenario
-        if isinstance(setup, Scenario) and setup != self.simulation.scenario:
-            self.bookmark_setups = {(bookmark.time_us, bookmark.name): setup for bookmark in parent.bookmarks}
-        self.bookmark_setups |= parent.bookmark_setups
 
     @property
     def shown_bookmarks(self) -> Sequence[Bookmark]:

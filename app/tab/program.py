@@ -17,6 +17,7 @@ from app.course.homework.links import prepare_link
 from app.course.runs import get_student
 from app.run.address_holders import Holders
 from app.run.blocks.heads import get_canonical
+from app.run.caption_labels import read_caption
 from app.run.session import Session
 from app.run.sharing import asks_to_present, is_line, is_reproduced, write_line
 from app.tab.bridge import open_saves, send, send_file
@@ -170,7 +171,7 @@ def _describe_screen(app: ChainroomApp) -> dict[str, Any]:
     }
     is_slide_show = app.slide_show.is_on
     state["slide"] = number_slide(app.run_shown) if is_slide_show else ""
-    state["slideText"] = slide.name if is_slide_show and (slide := find_slide(app.run_shown)) else ""
+    state["slideText"] = read_caption(slide) if is_slide_show and (slide := find_slide(app.run_shown)) else ""
     helps = app.screen.query(".field-help").results(Static)  # it is far from the cursor, which screen readers follow
     state["fieldHelp"] = " ".join(str(line.content) for line in helps)
     state["isPresenting"] = app.is_presenting

@@ -123,7 +123,6 @@ class Audience(ChainroomApp):
         session.due_us = TimeUs(max(0, line["end_us"] - 1))  # more events may follow in the same microsecond
         session.bookmarks.replace_all(msgspec.convert(line["bookmarks"], list[Bookmark]))
         view = line["view"]
-        session.copied_origins = view.get("origins", ())
         is_live = view["cursor_us"] is None
         session.speed = view["speed"]
         session.is_playing = session.due_us >= session.now_us if is_live else view["is_playing"]

@@ -15,6 +15,7 @@ from textual.widget import Widget
 from app.base.models import CaptionView
 from app.base.storage.saves import SaveDocument
 from app.base.text import clean_lines
+from app.run.caption_labels import read_caption
 from app.run.saves.starting import build_session
 from app.run.session import Session
 from app.run.tag import NO_LINK, SaveLink
@@ -236,7 +237,7 @@ async def build_film(app: _Stage, session: Session, report: Report) -> str:
         while bookmarks and bookmarks[0].time_us <= shot.at_us:
             events.append((begin_s, "m", clean_lines(bookmarks.pop(0).name)))
         if shot.slide is not None:
-            events.append((begin_s, "m", clean_lines(shot.slide.name)))
+            events.append((begin_s, "m", clean_lines(read_caption(shot.slide))))
         shown = now
         begin_s += shot.lasts_s
     events.append((begin_s, "o", ""))  # a film ends with its last event

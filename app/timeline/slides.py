@@ -18,6 +18,7 @@ from msgspec.structs import replace
 
 from app.base.formatting import plural
 from app.base.storage.accounts import WalletAccount
+from app.run.caption_labels import read_caption
 from app.run.lesson_records import read_record
 from app.run.playback import LONGEST_TICK_S
 from app.run.session import FOUND, SPEEDS, Session
@@ -106,7 +107,7 @@ def is_watched(session: Session, *, is_presenting: bool) -> bool:
 
 def compute_reading_s(slide: Bookmark) -> float:
     """Return the real time that an audience needs for a caption."""
-    return GLANCE_S + len(slide.name) / LETTERS_PER_S
+    return GLANCE_S + len(read_caption(slide)) / LETTERS_PER_S
 
 
 def get_stay(session: Session) -> int:

@@ -8,6 +8,7 @@ from app.base.formatting import format_clock, format_clock_seconds, plural
 from app.base.models import Bars, HeaderView, TimelineMark, Transport, TransportView
 from app.run.blocks.heads import get_canonical, get_finalized
 from app.run.cache import per_world
+from app.run.caption_labels import read_caption
 from app.run.commands.command_words import describe_recorded
 from app.run.names import name_run
 from app.run.protocols.events import get_log
@@ -73,7 +74,7 @@ class TimelineMarks:
             self._commands = []
             self._marks.sort(key=lambda mark: mark.time_us)
         bookmarks = [
-            TimelineEntry(bookmark.time_us, "bookmark", bookmark.name, _parse_height(bookmark.name))
+            TimelineEntry(bookmark.time_us, "bookmark", read_caption(bookmark), _parse_height(bookmark.name))
             for bookmark in session.shown_bookmarks
             if bookmark.time_us <= session.end_us
         ]

@@ -13,6 +13,7 @@ from app.course.lesson import Lesson, Question, format_notes
 from app.course.progress import Progress
 from app.course.runs import get_lesson_name
 from app.course.wording import PHONE, fill_controls
+from app.run.caption_labels import read_caption
 from app.run.lesson_records import read_record, read_records
 from app.run.saves.last_run import continue_document
 from app.run.saves.starting import find_description
@@ -127,7 +128,7 @@ def _iter_moments(session: Session, progress: Progress | None, screens: Mapping[
             yield _Moment(record.time_us, record.text, lead=lead, has_picture=not step.goal.get("page"))
     for bookmark in session.bookmarks:
         if read_record(bookmark) is None:
-            story = bookmark.name if is_caption(bookmark) else ""
+            story = read_caption(bookmark) if is_caption(bookmark) else ""
             yield _Moment(bookmark.time_us, story, screen=screens.get(read_scene(bookmark), ""))
         elif progress is None and is_caption(bookmark):
             yield _Moment(bookmark.time_us, bookmark.name)

@@ -28,7 +28,6 @@ from app.base.storage.atomic import FILE_MODE, explain_errors, make_directory
 from app.base.storage.errors import MissingFile, NewerFile, StorageBusy, StorageError
 from app.base.storage.saves import SaveDocument
 from app.run.destroying import erase_file, remove_journal
-from app.run.names import name_origin
 from app.run.saves.journal_repair import repair_run
 from app.run.session import Session
 from app.run.tag import FAMILY, NOTES, ORIGIN, TAG, read_tag
@@ -168,9 +167,6 @@ class Journal:
             view["projection"] = projection
         if session.bookmarks.slide in session.bookmarks:
             view["slide"] = session.bookmarks.index(session.bookmarks.slide)
-        origins = [name_origin(session, bookmark) for bookmark in session.bookmarks]
-        if any(origins):
-            view["origins"] = origins
         if session.scheduled:
             view[SCHEDULED] = " ".join(session.scheduled)
         results = dict(session.results)

@@ -13,6 +13,7 @@ from app.run.attacks import describe_attack
 from app.run.attacks.base import AttackStatus
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
+from app.run.caption_labels import read_caption
 from app.run.session import Session
 from app.run.sharing import write_line
 from app.terminal.shell.clipboard_access import Copy
@@ -162,8 +163,8 @@ def _go(app: WalletProgram, moment: TimelineEntry) -> None:
     session = app.run_shown
     session.is_playing = False
     session.seek(moment.time_us)
-    slides = (slide for slide in list_slides(session) if (slide.time_us, slide.name) == (moment.time_us, moment.text))
-    slide = next(slides, None)
+    slides = (slide for slide in list_slides(session) if slide.time_us == moment.time_us)
+    slide = next((slide for slide in slides if read_caption(slide) == moment.text), None)
     if slide is not None and read_location(slide).screen:
         go_to_slide(session, slide)
         app.follow_captions(is_asked=True)

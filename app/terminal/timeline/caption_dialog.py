@@ -4,9 +4,8 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Final
 
-from msgspec.structs import replace
-
 from app.base.formatting import format_clock
+from app.run.caption_labels import rewrite_caption
 from app.run.saves.saving import keep_captions
 from app.run.session import Session
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
@@ -108,7 +107,7 @@ def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> F
         if not values["name"] and not values.get("note"):
             raise Refused("Write a caption, or press esc.", "name")
         name = values["name"] or (f"bookmark {len(session.bookmarks)}" if is_caption(bookmark) else bookmark.name)
-        written = replace(bookmark, name=name, note=values.get("note", bookmark.note))
+        written = rewrite_caption(bookmark, name, values.get("note", bookmark.note))
         if not (_is_written(bookmark) and LOCATION in bookmark.values):
             written = put_location(written, location)
         session.bookmarks.replace(bookmark, written)

@@ -3,7 +3,6 @@
 from functools import partial
 from typing import Final
 
-from msgspec.structs import replace
 from textual import events, on
 from textual.content import Content
 from textual.widgets import OptionList
@@ -11,6 +10,7 @@ from textual.widgets import OptionList
 from app.base.formatting import format_clock_seconds
 from app.base.models import Choice
 from app.base.text import clean, fit
+from app.run.caption_labels import read_caption, rewrite_caption
 from app.run.lesson_records import read_record
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
@@ -74,7 +74,7 @@ class CaptionList(ChoiceDialog):
         return [
             Choice(
                 str(number),
-                slide.name,
+                read_caption(slide),
                 f"{number:>{number_cells}}  {format_clock_seconds(slide.time_us)}  {screen:{screen_cells}}",
                 detail=self._read_note(slide),
             )
@@ -150,7 +150,7 @@ class CaptionList(ChoiceDialog):
             if not values["name"]:
                 raise Refused("Write a caption. To delete this one, go back to the list.", "name")
             number = self._number(slide)
-            written = replace(slide, name=values["name"], note=values.get("note", slide.note))
+            written = rewrite_caption(slide, values["name"], values.get("note", slide.note))
             self.app.run_shown.bookmarks.replace(slide, written)
             return number
 

@@ -13,7 +13,8 @@ from textual.widgets import Static
 from app.base.models import Choice
 from app.base.storage.errors import WalletLocked
 from app.base.text import truncate
-from app.run.differences import NAMES, PROTOCOL, list_differences, name_change, read_saved_setup, read_setup
+from app.run.caption_labels import label_caption
+from app.run.differences import NAMES, PROTOCOL, list_differences, name_change, name_sides, read_saved_setup, read_setup
 from app.run.futures.payment_comparison import RunCourse, compare_runs
 from app.run.futures.switching import ScenarioSwitch
 from app.run.futures.what_if import describe_other_deeds
@@ -31,8 +32,10 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import unlock
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.timeline.race import Race
+from app.timeline.slides import is_caption
 from chain.errors import ChainroomError, describe_error
 from chain.ledger.transaction import SignedTransaction
+from chain.replay import Bookmark
 from chain.scenario import Scenario
 from chain.units import NEVER, Hash
 
@@ -150,7 +153,7 @@ async def replay_with(
     other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
     other.tag = session.tag.derive(branched_us=session.now_us, is_switched=True)
     other.tag.label = _name_replay(app, switch, scenario)
-    other.bookmarks.replace_all(session.bookmarks)
+    other.bookmarks.replace_all(_copy_bookmarks(session, read_setup(switch.simulation)))
     if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
         other.own_from = 0
     other.go_live()
@@ -161,6 +164,15 @@ async def replay_with(
             await _show_comparison(app, session, courses, switch.notes, selected=selected, is_tour=is_tour)
     finally:
         app.run_shown.is_playing = was_playing
+
+
+def _copy_bookmarks(session: Session, scenario: Scenario) -> list[Bookmark]:
+    """Return a run's bookmarks for its replay. Under another setup, the captions get a label."""
+    own = read_setup(session.simulation)
+    if not list_differences(own, scenario):
+        return [*session.bookmarks]
+    side, _ = name_sides(own, scenario)
+    return [label_caption(bookmark, side.name) if is_caption(bookmark) else bookmark for bookmark in session.bookmarks]
 
 
 def _name_replay(app: WalletProgram, switch: ScenarioSwitch, scenario: Scenario) -> str:

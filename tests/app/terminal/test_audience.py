@@ -2,6 +2,7 @@
 
 import msgspec
 
+from app.run.caption_labels import label_caption
 from app.run.new_run import set_protocol
 from app.run.saves.journal import Journal
 from app.run.saves.starting import build_session, read_shipped_scenario
@@ -78,11 +79,10 @@ async def test_shows_the_caption_stepped_to_without_its_note(still_app: type[Cha
 
 async def test_says_which_protocol_a_copied_caption_was_written_for(still_app, tmp_path) -> None:
     scenario = read_shipped_scenario("quiet")
-    original = Session(build(scenario, 5))
-    original.bookmarks.add(Bookmark(TimeUs(SECOND), "Both halves go on"))
-    session = Session(build(set_protocol(scenario, "raft"), 5), parent=original)
+    copied = label_caption(Bookmark(TimeUs(SECOND), "Both halves go on"), "Proof of Work")
+    session = Session(build(set_protocol(scenario, "raft"), 5))
     session.simulation.run_until(TimeUs(3 * SECOND))
-    session.bookmarks.replace_all([*original.bookmarks, Bookmark(TimeUs(2 * SECOND), "Raft waits")])
+    session.bookmarks.replace_all([copied, Bookmark(TimeUs(2 * SECOND), "Raft waits")])
     journal = Journal(tmp_path / "saves")
 
     def step_to(index: int) -> None:

@@ -5,17 +5,13 @@ import sys
 from functools import partial
 
 import pytest
-from msgspec.structs import replace
 
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
-from app.run.names import name_origin
-from app.run.new_run import set_protocol
 from app.run.saves.journal import find_journal, read_writer
 from app.run.saves.saving import save_session
 from app.run.saves.spectators import Seat, has_spectators
-from app.run.saves.starting import Source, build_session, read_shipped_scenario
-from app.run.session import Session
+from app.run.saves.starting import Source, build_session
 from app.terminal.audience import Audience
 from app.terminal.timeline.follow import FollowPage
 from app.terminal.timeline.locations import find_selection, name_screen, show_location
@@ -24,7 +20,6 @@ from app.terminal.views.network.permissions import AccessPage
 from app.timeline.locations import Location, put_location, read_location
 from app.timeline.slides import find_slide
 from chain.replay import Bookmark
-from chain.scenario import build
 from chain.units import SECOND
 from tests.helpers.projector import add_caption, watch
 from tests.helpers.quiet_pilot import get_text, in_menu, wait_until
@@ -140,16 +135,6 @@ async def test_a_branch_keeps_the_block_of_its_slide(tmp_path):
     async with play(tmp_path, (120, 36), ("network", "chain")) as player:
         await branch_at_first_slide(player)
         await player.see("Block #1")
-
-
-def test_a_copied_caption_keeps_its_protocol_when_the_original_is_edited():
-    scenario = read_shipped_scenario("quiet")
-    original = Session(build(scenario, 5))
-    caption = original.bookmark("Both halves go on")
-    future = Session(build(set_protocol(scenario, "raft"), 5), parent=original)
-    future.bookmarks.replace_all(original.bookmarks)
-    original.bookmarks.replace(caption, replace(caption, name="Both go on", note="Ask why"))
-    assert name_origin(future, caption) == "Proof of Work"
 
 
 async def test_an_added_caption_follows_the_edited_one_also_in_the_save(tmp_path):
