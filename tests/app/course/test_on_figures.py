@@ -162,3 +162,9 @@ def test_claims_use_documented_tags_and_no_wording(lesson):
     arguments = " ".join(re.findall(r"tagged\(((?:(?:joined\()?'[^']*'(?:, )?)+)", " ".join(conditions)))
     names = {re.sub(r"=.*|-\d.*", "", tag) for tag in re.findall(r"'([^']*)'", arguments)}
     assert {name for name in names - {*get_args(State)} if f"`{name}" not in documented} == set()
+
+
+@pytest.mark.parametrize(("most", "line"), [(15, "played 16 values"), (16, "played a sample of 9 values")])
+def test_lesson_check_says_when_it_has_only_sampled_a_slider(most, line, tmp_path):
+    checked = check(tmp_path, OWN_LESSON.replace("max = 9", f"max = {most}"))
+    assert line in checked.output
