@@ -2,6 +2,7 @@
 
 The other program appends to its journal every two seconds (app/run/saves/journal.py). This one replays the commands at
 the same speed, never past the end of the journal. If the other one is paused, it shows the same moment.
+It begins at the latest state of that run which is in the cache.
 """
 
 import time
@@ -18,6 +19,7 @@ from app.run.saves.journal import find_journal, has_ended
 from app.run.saves.spectators import Interval, Seat
 from app.run.saves.starting import Source
 from app.run.session import Session
+from app.run.snapshots.run_cache import find_passed, iter_cached
 from app.run.tag import TAG, RunTag
 from app.terminal.application import ChainroomApp
 from app.terminal.timeline.locations import PAGES, find_selection, name_screen
@@ -28,6 +30,7 @@ from app.timeline.slides import find_slide, go_to_slide, play_to_slide
 from chain.replay import FORMAT, Bookmark
 from chain.scenario import build, convert_scenario
 from chain.simulation.commands import Command, CommandEntry
+from chain.simulation.simulation import Simulation
 from chain.units import SECOND, TimeUs
 
 POLL_INTERVAL_S = 0.25
@@ -35,6 +38,16 @@ LATE_S = 5
 """Lag after which this program catches up at full speed."""
 SILENT_S = 5
 """Time without a line after which the other program no longer counts as playing. It may be suspended, or killed."""
+
+
+def _build_run(lines: list[dict[str, Any]]) -> Simulation:
+    """Return the latest cached state that a journal's run has passed through, or else its beginning."""
+    first, last = lines[0], lines[-1]
+    scenario = convert_scenario(first["scenario"], first["rules_version"])
+    origin = build(scenario, first["seed"], rules_version=first["rules_version"])
+    commands = msgspec.convert([entry for line in lines for entry in line["commands"]], list[CommandEntry])
+    short_digests = bytes.fromhex("".join(line["short"] for line in lines))
+    return find_passed(iter_cached(origin, commands, last["end_us"]), short_digests, last["steps"]) or origin
 
 
 class Audience(ChainroomApp):
@@ -83,9 +96,7 @@ class Audience(ChainroomApp):
         if not lines or lines[0].get("format") != FORMAT:
             raise MissingFile("the other instance has not written anything yet; try again in a moment")
         self._interval = None
-        first = lines[0]
-        scenario = convert_scenario(first["scenario"], first["rules_version"])
-        session = Session(build(scenario, first["seed"], rules_version=first["rules_version"]), is_copy=True)
+        session = Session(_build_run(lines), is_copy=True, own_from=0)  # cached commands are told like any others
         for line in lines:
             self._follow(session, line)
         session.catch_up_us = session.due_us

@@ -167,6 +167,12 @@ def skip_ahead(replay: Replay, report: Report = ignore_progress) -> None:
                 return
 
 
+def find_passed(cached: Iterable[Simulation], short_digests: bytes | bytearray, steps: int) -> Simulation | None:
+    """Return the first of some cached states that a run has passed through, given its digests and events so far."""
+    within = (run for run in cached if run.world.kernel.steps <= steps)
+    return next((run for run in within if short_digests.startswith(run.history.short_digests)), None)
+
+
 def iter_cached(
     origin: Simulation,
     commands: Sequence[CommandEntry],

@@ -133,7 +133,7 @@ RATIOS = (
     Ratio("tell: two-continents, time", "run: two-continents, time", 3),
     *(Ratio(f"saves export: {kind}, time", "analyse: time", 1.5) for kind in ("csv", "svg", "html")),
 )
-MAX_GROWTH = {"lab futures: past": 2.5, "play: futures with H, past": 2.5}
+MAX_GROWTH = {"lab futures: past": 2.5, "play: futures with H, past": 2.5, "watch: time": 2}
 """Rows with a stricter limit than the growth of their job."""
 
 WITHOUT_ROW = {
