@@ -2,7 +2,7 @@
 
 import asyncio
 import json
-from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
 from io import StringIO
 from math import ceil
 from typing import Any, Final, NamedTuple, Protocol
@@ -10,6 +10,7 @@ from typing import Any, Final, NamedTuple, Protocol
 from rich.console import Console
 from textual.geometry import Size
 from textual.pilot import Pilot
+from textual.strip import Strip
 from textual.widget import Widget
 
 from app.base.models import CaptionView
@@ -54,7 +55,7 @@ GIF_PACE: Final = _Pace(2, 30)
 class Frame(NamedTuple):
     """A picture of a film."""
 
-    svg: str
+    rows: Sequence[Strip]
     lasts_s: float
 
 
@@ -215,7 +216,7 @@ async def draw_frames(app: _Stage, session: Session, report: Report) -> list[Fra
     app.is_narrated = False  # nobody can pause a GIF, and these sentences change too fast to be read
     app.follow_run()  # it bookmarks attacks on contracts
     shots = _play(app, session, GIF_PACE, report)
-    return [Frame(build_plain_svg(render_screen(app.screen)), shot.lasts_s) async for shot in shots]
+    return [Frame(render_screen(app.screen), shot.lasts_s) async for shot in shots]
 
 
 @_on_stage

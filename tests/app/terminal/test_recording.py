@@ -4,11 +4,12 @@ import csv
 import io
 import json
 import re
+from io import BytesIO
 from itertools import pairwise
 
 import pytest
 from click.testing import CliRunner
-from PIL import Image
+from PIL import Image, ImageChops, ImageSequence
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
@@ -19,11 +20,13 @@ from app.run.snapshots import run_cache
 from app.terminal import recording
 from app.terminal.exporting.files import Export, build_content
 from app.terminal.exporting.formats import HANDOUT
-from app.terminal.widgets.screenshot import build_png
+from app.terminal.exporting.gif import CELL_HEIGHT, CELL_WIDTH, build_gif
+from app.terminal.widgets.screenshot import build_plain_svg, build_png
 from app.timeline.locations import Location, put_location
 from app.timeline.slides import compute_reading_s
 from chain.replay import Bookmark, Replay, read, record
 from chain.scenario import apply_settings, build
+from chain.snapshot import ignore_progress
 from chain.units import HOUR, SECOND, TimeUs
 from tests.helpers.handled_events import watch_events
 
@@ -199,5 +202,21 @@ def test_a_gif_plays_a_long_run_faster_and_has_no_words_that_flash_by(still_app)
     run.run_until(TimeUs(36_000 * SECOND))
     frames = recording.draw_frames(json.loads(json.dumps(record(run, (Bookmark(TimeUs(HOUR + 1), "Aloud"),)))))
     assert len(frames) == 62
-    assert [frame.lasts_s > 2 for frame in frames] == ["Aloud" in frame.svg for frame in frames]
-    assert not [frame for frame in frames if "started" in frame.svg]
+    texts = ["".join(row.text for row in frame.rows) for frame in frames]
+    assert [frame.lasts_s > 2 for frame in frames] == ["Aloud" in text for text in texts]
+    assert not [text for text in texts if "started" in text]
+
+
+def test_each_frame_of_a_gif_looks_like_its_screen_drawn_in_one_piece(still_app) -> None:
+    run = build(read_shipped_scenario("classroom"), 7)
+    run.run_until(TimeUs(15 * SECOND))
+    words = "Ein Café, 区块 and مرحبا"
+    captions = [put_location(Bookmark(run.now_us, words), Location(screen)) for screen in ("chain", "mempool")]
+    frames = recording.draw_frames(json.loads(json.dumps(record(run, tuple(captions)))))
+    frames = [frame._replace(rows=frame.rows[:35]) for frame in frames]  # resvg would stretch 36 rows a little
+    with Image.open(BytesIO(build_gif(frames, ignore_progress))) as gif:
+        for frame, picture in zip(frames, ImageSequence.Iterator(gif), strict=True):
+            whole = Image.open(BytesIO(build_png(build_plain_svg(frame.rows), gif.width)))
+            difference = ImageChops.difference(picture.convert("RGB"), whole.convert("RGB"))
+            cell_means = difference.reduce((CELL_WIDTH, CELL_HEIGHT)).convert("L")
+            assert cell_means.getextrema()[1] < 10, "of 255"
