@@ -2,8 +2,8 @@
 
 usage: python -m tests.bench.pace [NAME ...] [--keep FOLDER] [--site FOLDER]
 
-Only rows whose name contains a NAME are measured, such as "wallet send", "screens" or "tab". It prints the tables of
-docs/speed.md, which describes the method, and exits with 1 if a command fails. Needs Linux.
+Only rows whose name contains a NAME are measured, such as "wallet send", "screens" or "tab". It prints tables,
+and exits with 1 if a command fails. docs/speed.md describes the method. Needs Linux.
 
 This process imports nothing of the program, because a child's peak memory is at least that of its parent.
 """
@@ -24,6 +24,8 @@ from tests.bench.pace.rows import HOURS, MAX_GROWTH, RATIOS, ROWS, Row
 
 SCREENS = {"screens": "wallet", "captions": "forks"}
 """The parts of screens.py, and their inputs."""
+LISTED = ("30", "300")
+"""Numbers of captions."""
 Figure = tuple[str, float, float]
 """The name of a ratio, its value and its limit."""
 
@@ -117,13 +119,28 @@ def time_screens(parts: Sequence[str], kept: Path) -> list[Figure]:
     for name in short:
         cells = []
         for short_ms, long_ms in zip(short[name], long[name], strict=True):
-            cells += [f"{short_ms:.1f} → {long_ms:.1f}", f"{long_ms / short_ms:.1f}"]
+            cells += write_growth_ms(short_ms, long_ms)
         print_cells(name, *cells)
     return [
         (f"a frame on Wallet ÷ on Network, after {span}", screens["Wallet"][1] / screens["Network"][1], 1)
         for span, screens in costs_ms.items()
         if "Wallet" in screens
     ]
+
+
+def time_caption_list(kept: Path) -> None:
+    costs_ms: list[dict[str, float]] = []
+    for count in LISTED:
+        with copy_input(kept, "lecture", count) as folder:
+            costs_ms.append(json.loads(run_module("caption_list", folder=folder)))
+    print_heading(f"a list of {' → '.join(LISTED)} captions", "ms", "growth")
+    few, many = costs_ms
+    for action in few:
+        print_cells(action, *write_growth_ms(few[action], many[action]))
+
+
+def write_growth_ms(usual_ms: float, large_ms: float) -> list[str]:
+    return [f"{usual_ms:.1f} → {large_ms:.1f}", f"{large_ms / usual_ms:.1f}"]
 
 
 def time_tab(site: Path) -> None:
@@ -152,13 +169,15 @@ def main() -> int:
 
     rows = [row for row in ROWS if is_chosen(row.name)]
     parts = [part for part in SCREENS if is_chosen(part)]
-    if not (rows or parts or is_chosen("tab")):
+    if not (rows or parts or is_chosen("list of captions") or is_chosen("tab")):
         parser.error("no row has such a name; the commands are in tests/bench/pace/rows.py")
     with TemporaryDirectory() as scratch:
         kept = Path(options.keep or scratch, identify_engine()).resolve()
         kept.mkdir(parents=True, exist_ok=True)
         costs = time_commands(rows, kept) if rows else {}
         ratios = [*iter_ratios(costs), *(time_screens(parts, kept) if parts else ())]
+        if is_chosen("list of captions"):
+            time_caption_list(kept)
     if is_chosen("tab"):
         time_tab(options.site.resolve())
     if ratios:

@@ -7,9 +7,12 @@ import json
 import shutil
 import subprocess
 import sys
-from itertools import islice, product
+from itertools import cycle, islice, product
 from pathlib import Path
+from random import Random
 from string import ascii_lowercase
+
+import tomli_w
 
 from app.base.entities import Entity
 from app.base.storage.encryption import CHEAPEST
@@ -25,6 +28,7 @@ from app.run.payments.signing import sign_action
 from app.run.saves.starting import read_shipped_scenario, record_session
 from app.run.snapshots.checkpoints import Checkpoints
 from app.run.snapshots.run_cache import cache_run
+from app.timeline.locations import Location, put_location
 from app.views.explorer.proof import build_proof
 from app.views.wallet.wallet import Wallets
 from chain.contracts.library import load_artifact
@@ -45,18 +49,65 @@ NODE = NodeId(0)
 PASSWORD = "violet tractor 81"
 PHRASE = "legal winner thank year wave sausage worth useful legal winner thank yellow"
 CAPTIONS = 10
+LOCATIONS = (*map(Location, ("network", "chain", "mempool", "analytics")), Location("node", "node 4"))
+SYLLABLES = ("bdfklmrstv", ("a", "el", "io", "ou", "é"), ("bo", "da", "ki", "lu", "mi", "na", "ra", "sho"))
+PLACES = ("Toronto", "New York", "London", "Madrid", "Singapore", "australia")
 TOKEN_EVERY = 10
 """Minutes."""
 
 
-def make_forks(span: str) -> None:
-    """A run with many forks, and a caption after each tenth."""
+def make_forks(span: str, caption_count: int = CAPTIONS) -> None:
+    """A run with many forks, and captions at equal intervals that go through the screens."""
     _make_keys()
     run = _build("classroom", "consensus.protocol=ghost", "consensus.interval=5s")
     checkpoints = Checkpoints()
     run_to(run, parse_span(span), checkpoints)
-    captions = (Bookmark(TimeUs(run.now_us * number // CAPTIONS), f"Part {number}") for number in range(CAPTIONS))
+    captions = []
+    for number, location in zip(range(caption_count), cycle(LOCATIONS)):
+        words = f"Part {number}: two miners have found a block at the same height, and only one can stay."
+        caption = Bookmark(TimeUs(run.now_us * number // caption_count), words, f"Ask who loses in part {number}.")
+        captions.append(put_location(caption, location))
     _save(run, checkpoints, *captions)
+
+
+def make_lecture(caption_count: str) -> None:
+    make_forks("20m", int(caption_count))
+
+
+def make_network(node_count: str) -> None:
+    run = _build("classroom", f"network.nodes={node_count}")
+    run.run_until("10m")
+    _save(run)
+
+
+def make_story_names(count: str) -> None:
+    _write_story(int(count), 20)
+
+
+def make_story_payments(count: str) -> None:
+    _write_story(12, int(count))
+
+
+def _write_story(name_count: int, payment_count: int) -> None:
+    """Write a scenario of 20 minutes, in which all nodes have names and places, and their people pay each other."""
+    names = ["".join(letters).title() for letters in islice(product(*SYLLABLES), name_count)]
+    luck = Random(SEED)
+    nodes = [{"index": index, "name": name, "place": luck.choice(PLACES)} for index, name in enumerate(names)]
+    events = []
+    for second in sorted(luck.randrange(1100) for _ in range(payment_count)):
+        payer, payee = luck.sample(names, 2)
+        events.append({"at": f"{second}s", "command": "pay", "from": payer, "to": payee, "coins": 0.25})
+    story = {
+        "title": "A market",
+        "until": "20m",
+        "seed": SEED,
+        "consensus": {"protocol": "proof-of-work", "interval": "10s"},
+        "network": {"nodes": name_count},
+        "traffic": {"people": name_count},
+        "node": nodes,
+        "event": events,
+    }
+    _write_lines("story.toml", [tomli_w.dumps(story)])
 
 
 def make_wallet(span: str) -> None:

@@ -3,6 +3,7 @@
 import ctypes
 import os
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -45,12 +46,14 @@ def build_environment(folder: Path) -> dict[str, str]:
 def measure_row(row: Row, size: str, folder: Path) -> Cost:
     """Run a row's command in a folder that has its input. Raises Failed."""
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # so that workers which outlive their parent count
-    values = {"size": size, "hours": size.removesuffix("h"), "port": _find_free_port()}
+    values = {"size": size, "hours": size.removesuffix("h"), "folder": folder, "port": _find_free_port()}
     with ExitStack() as stack:
         if row.beside is not None:
             line, ready = row.beside
             other = stack.enter_context(_start_in_terminal(line.format_map(values).split(), folder))
             values |= _wait_for(other, pyte.Screen(*WINDOW), ready)
+        if not row.is_cached:
+            shutil.rmtree(folder / "home" / "cache")
         words = f"{row.command} {row.arguments}".format_map(values).split()
         dialogue = [part.format_map(values) for part in row.dialogue]
         return _measure_dialogue(words, dialogue, folder) if dialogue else _measure_to_end(words, folder)

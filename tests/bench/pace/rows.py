@@ -11,7 +11,7 @@ class Row(NamedTuple):
     """What grows, and whatever else tells the row from others of its command."""
     sizes: tuple[str, str]
     arguments: str
-    """These, and the patterns below, may name the ``{size}``, its number of ``{hours}``, and a free ``{port}``."""
+    """These, and the patterns below, may name the ``{size}``, its ``{hours}``, the ``{folder}`` and a free ``{port}``."""
     given: str = ""
     """The function of inputs.py that makes the files which it needs."""
     job: int = 10
@@ -20,6 +20,8 @@ class Row(NamedTuple):
     """For a command that doesn't end: a pattern to wait for, then any pairs of keys to press and the next pattern."""
     beside: tuple[str, str] | None = None
     """A command that has to run meanwhile, and a pattern that it prints once it is ready. Its groups are arguments."""
+    is_cached: bool = True
+    """Whether the command finds its run in the cache. On another computer, it doesn't."""
 
     @property
     def name(self) -> str:
@@ -39,7 +41,10 @@ MINUTES = ("20m", "200m")
 NODES = ("100", "1000")
 STUDENTS = ("30", "300")
 ACCOUNTS = ("10", "100")
+CAPTIONS = ("10", "100")
 PROTOCOLS = ("proof-of-work", "ghost", "proof-of-authority", "delegated-proof-of-stake", "proof-of-stake", "snowman")
+STORIES = {"names": ("30", "300"), "payments": ("200", "2000")}
+"""What grows in a scenario's file."""
 
 FORKS = "classroom --seed 23 --protocol ghost --set consensus.interval=5s"
 CONTINENTS = "two-continents --seed 23"
@@ -51,9 +56,23 @@ ON_SCREEN = r"day \d"
 AT_END = r"day 0 +0?{hours}:\d\d"
 LISTENING = "Listening on"
 SERVING = "Teacher's link"
+WHAT_IF = (
+    ON_SCREEN,
+    "M",
+    "type to search",
+    "What if",
+    "with other settings",
+    "\r",
+    "other keys",
+    "7s\x1bOR",
+    "Go on with",
+)
+"""Asks for another interval in the menu's form, and waits for the comparison."""
 
 # fmt: off
 ROWS = (
+    *(Row("run", f"{name}, 12 nodes, time", ("6m", "1h"), f"classroom --seed 23 --until {{size}} --protocol {name}")
+      for name in (*PROTOCOLS, "raft", "tendermint")),
     Row("run", "forks, time", MINUTES, FORKS + " --until {size}"),
     Row("run", "two-continents, time", MINUTES, CONTINENTS + " --until {size}"),
     Row("run", "contracts, time", MINUTES, MARKET + " --until {size}"),
@@ -62,6 +81,8 @@ ROWS = (
     Row("run", "raft, nodes", NODES, NETWORK + " --until 2m --protocol raft"),
     Row("run", "tendermint, nodes", NODES, NETWORK + " --until 1m --protocol tendermint", job=100),
     Row("run", "bitcoin-2019, nodes", ("600", "6000"), "bitcoin-2019 --seed 23 --until 1000m --nodes {size}"),
+    Row("run", "the largest network, nodes", ("2000", "20000"), NETWORK + " --until 10m"),
+    *(Row("run", f"a story, {part}", sizes, "story.toml", f"story_{part}") for part, sizes in STORIES.items()),
     Row("tell", "forks, time", MINUTES, FORKS + " --until {size}"),
     Row("tell", "two-continents, time", MINUTES, CONTINENTS + " --until {size}"),
     Row("tell", "contracts, time", ("5m", "50m"), MARKET + " --until {size}"),
@@ -71,13 +92,20 @@ ROWS = (
     Row("analyse", "contracts, time", HOURS, "long", "wallet"),
     Row("analyse", "nodes", NODES, "classroom-pos --nodes {size} --set until=10m"),
     Row("scenario check", "nodes", ("600", "6000"), "bitcoin-2019 --nodes {size}"),
+    *(Row("scenario check", f"a story, {part}", sizes, "story.toml", f"story_{part}")
+      for part, sizes in STORIES.items()),
 
+    Row("play", "a new network, nodes", ("12", "120"), NETWORK, dialogue=(ON_SCREEN,)),
     Row("play", "time", HOURS, "long", "forks", dialogue=(ON_SCREEN,)),
     Row("play", "nodes", ("600", "6000"), "bitcoin-2019 --seed 23 --nodes {size}", dialogue=(ON_SCREEN,)),
+    *(Row("play", f"a story, {part}", sizes, "{folder}/story.toml", f"story_{part}", dialogue=(ON_SCREEN,))
+      for part, sizes in STORIES.items()),
+    Row("play", "What if, time", MINUTES, "long", "wallet", dialogue=WHAT_IF),
+    Row("play", "What if, nodes", NODES, "long", "network", dialogue=WHAT_IF),
     Row("play", "futures with H, past", HOURS, "long", "forks", dialogue=(ON_SCREEN, "0", AT_END, "H", "●━")),
     Row("watch", "time", HOURS, "", "forks", dialogue=(AT_END,), beside=("serve long --port {port}", SERVING)),
     Row("serve", "time", HOURS, "long --port {port}", "forks", dialogue=(SERVING,)),
-    Row("join", "time", HOURS, "127.0.0.1:{port} {code} --name Maya", "forks", dialogue=(AT_END,),
+    Row("join", "time", HOURS, "127.0.0.1:{port} {code} --name Maya", "forks", dialogue=(AT_END,), is_cached=False,
         beside=("serve long --class --address 127.0.0.1 --port {port}", r"with the code (?P<code>\S+)\s")),
     Row("dev", "accounts", ACCOUNTS, "--port {port} --accounts {size}", dialogue=(LISTENING,)),
     Row("debug", "turns of a loop", ("2000", "20000"), "--port {port}", "loop", dialogue=("JUMPDEST",),
@@ -87,7 +115,9 @@ ROWS = (
     Row("saves show", "time", HOURS, "long", "forks"),
     *(Row("saves export", f"{kind}, time", HOURS, f"long out.{kind}", "forks")
       for kind in ("json", "csv", "svg", "png", "html")),
-    Row("saves export", "cast, time", ("3m", "30m"), "long out.cast", "forks"),
+    Row("saves export", "html, not cached, time", HOURS, "long out.html", "forks", is_cached=False),
+    *(Row("saves export", f"{kind}, time", ("3m", "30m"), f"long out.{kind}", "forks") for kind in ("cast", "gif")),
+    *(Row("saves export", f"{kind}, captions", CAPTIONS, f"long out.{kind}", "lecture") for kind in ("html", "gif")),
     Row("saves import", "time", HOURS, "home/saves/long.json --name copy", "forks"),
     Row("saves delete", "saves", ("30", "300"), "save-1 --yes", "saves"),
 
