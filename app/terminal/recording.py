@@ -29,6 +29,7 @@ from app.timeline.captions import ON_WAY
 from app.timeline.locations import Scene, read_scene
 from app.timeline.slides import compute_reading_s, find_index, find_slide, has_slides, hide_notes, list_slides
 from chain.replay import Bookmark
+from chain.simulation.simulation import Simulation
 from chain.snapshot import Report, ignore_progress
 from chain.units import SECOND, TimeUs
 
@@ -171,8 +172,8 @@ async def draw_picture(app: _Stage, session: Session, _: Report) -> str:
 
 
 @_on_stage
-async def draw_screens(app: _Stage, session: Session, report: Report) -> dict[Scene, str]:
-    """Return the screen of each caption that has one, as SVG for print. The caption itself is left out."""
+async def draw_screens(app: _Stage, session: Session, report: Report) -> tuple[dict[Scene, str], Simulation]:
+    """Return the screen of each caption that has one, as SVG for print and without the caption; and the computed run."""
     app.apply_theme(PRINT_THEME, is_kept=False)
     screens = {}
     slides = list_slides(session)
@@ -184,7 +185,7 @@ async def draw_screens(app: _Stage, session: Session, report: Report) -> dict[Sc
             rows = render_screen(app.screen)
             bars = (bar.region.y for bar in app.screen.query(CaptionBar) if bar.display)
             screens[scene] = build_plain_svg(rows[: next(bars, len(rows))])
-    return screens
+    return screens, session.simulation
 
 
 def _iter_shots(session: Session, pace: _Pace) -> Iterator[_Shot]:

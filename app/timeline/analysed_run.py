@@ -38,6 +38,8 @@ class AnalysedRun:
 
     def __init__(self) -> None:
         self._copy: Simulation | None = None
+        self._sought_us = 0
+        """The latest moment for which a new copy was built."""
         self.is_behind = False
         """Whether the copy has yet to reach its moment."""
 
@@ -52,17 +54,19 @@ class AnalysedRun:
             self._copy = None
             return session.simulation
         at_us = TimeUs(min(at_us, session.now_us - 1))  # a replay may still have commands for its latest microsecond
-        if self._copy is None or not _is_worth_continuing(self._copy, session, at_us):
-            self._copy = session.build_branch(at_us)
+        self._copy = self._choose_copy(session, at_us)
         self._copy.feed(session.simulation.log)
         deadline_s = session.clock() + seconds
         while not (self.is_behind or self._copy.run_until(at_us, SLICE_EVENTS)):
             self.is_behind = session.clock() >= deadline_s
         return None if self.is_behind and not session.may_lag else self._copy
 
-
-def _is_worth_continuing(copy: Simulation, session: Session, at_us: TimeUs) -> bool:
-    """Return whether a copy gets to a moment sooner than a new one, whose whole chain would have to be read."""
-    checkpoint = session.checkpoints.find(at_us)
-    skipped_us = 0 if checkpoint is None else checkpoint.now_us - copy.now_us
-    return copy.now_us <= at_us and skipped_us <= max(EVERY_US, at_us // READINGS_PER_RUN)
+    def _choose_copy(self, session: Session, at_us: TimeUs) -> Simulation:
+        """Return the copy that gets to a moment sooner. Of a new one, the whole chain has to be read."""
+        copy = self._copy if self._copy is not None and self._copy.now_us <= at_us else None
+        reading_us = max(EVERY_US, at_us // READINGS_PER_RUN)
+        if copy is not None and at_us - max(copy.now_us, self._sought_us) <= reading_us:
+            return copy
+        self._sought_us = at_us
+        new = session.build_branch(at_us)  # from a checkpoint or from the cache
+        return new if copy is None or new.now_us - copy.now_us > reading_us else copy

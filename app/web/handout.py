@@ -27,6 +27,7 @@ from app.web.nodes import BRANCH_LETTERS, HEIGHT, OTHER_BRANCHES, WIDTH, build_m
 from app.web.paper_lanes import LANES_STYLE, draw_lanes
 from chain.errors import ChainroomError
 from chain.simulation.chain_picture import CHAIN_STYLE, draw_chain, draw_key
+from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -69,14 +70,19 @@ class Handout(NamedTuple):
 
 
 def build_handout(
-    document: SaveDocument, *, with_notes: bool = False, screens: Mapping[Scene, str] | None = None
+    document: SaveDocument,
+    *,
+    with_notes: bool = False,
+    screens: Mapping[Scene, str] | None = None,
+    computed: Simulation | None = None,
 ) -> Handout:
     """Return a page with a scene for each bookmark and, for a lesson, its questions. Raises ChainroomError.
 
     ``with_notes`` adds a page for the teacher: the lesson's answers and notes, and the speaker notes.
     A caption that isn't among the ``screens`` gets a drawing of the newest blocks and the map.
+    ``computed`` is the run, if drawing them has left one.
     """
-    session = continue_document(document, lambda _: None, sys.maxsize)
+    session = continue_document(document, lambda _: None, sys.maxsize, computed)
     scenario: Any = session.simulation.scenario
     progress = _find_progress(session)
     moments = sorted(_iter_moments(session, progress, screens or {}), key=lambda moment: moment.at_us)

@@ -233,12 +233,18 @@ def continue_run(saves: Saves, on_progress: Callable[[int], None], unsaved: Sequ
     return session
 
 
-def continue_document(document: SaveDocument, on_progress: Callable[[int], None], most_events: int) -> Session:
-    """Return a live session at the end of a saved run. Raises the same errors as ``continue_run``."""
+def continue_document(
+    document: SaveDocument, on_progress: Callable[[int], None], most_events: int, computed: Simulation | None = None
+) -> Session:
+    """Return a live session at the end of a saved run. Raises the same errors as ``continue_run``.
+
+    ``computed`` is a state of that run which the caller no longer needs.
+    """
     replay = Replay(document)
     if not replay.is_comparable:
         raise InvalidReplay("it was recorded under rules that this version does not support")
-    skip_ahead(replay, report_percent(on_progress))
+    if computed is None or not replay.skip_to(computed):
+        skip_ahead(replay, report_percent(on_progress))
     if replay.document.steps - replay.simulation.world.kernel.steps > most_events:
         raise InvalidReplay(f"it is too long to replay automatically. To replay it, run '{name_program()} play {LAST}'")
     end_us = max(1, replay.document.end_us)

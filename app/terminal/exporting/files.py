@@ -72,12 +72,12 @@ def _build_handout(export: Export, report: Report) -> Content:
 
     document = export.document
     has_screens = any(read_location(bookmark).screen for bookmark in read(document).bookmarks)
-    screens = {}
+    screens = computed = None
     if has_screens and not is_lesson(document):
         from app.terminal.recording import draw_screens
 
-        screens = draw_screens(document, export.origin, lambda share: report(share * SCREENS_SHARE))
-    handout = build_handout(document, with_notes=export.with_notes, screens=screens)
+        screens, computed = draw_screens(document, export.origin, lambda share: report(share * SCREENS_SHARE))
+    handout = build_handout(document, with_notes=export.with_notes, screens=screens, computed=computed)
     return Content(handout.html.encode(), handout.has_lesson_notes)
 
 
