@@ -42,7 +42,8 @@ SILENT_S = 5
 
 def _build_run(lines: list[dict[str, Any]]) -> Simulation:
     """Return the latest cached state that a journal's run has passed through, or else its beginning."""
-    first, last = lines[0], lines[-1]
+    first = lines[0]
+    last = lines[-1]
     scenario = convert_scenario(first["scenario"], first["rules_version"])
     origin = build(scenario, first["seed"], rules_version=first["rules_version"])
     commands = msgspec.convert([entry for line in lines for entry in line["commands"]], list[CommandEntry])

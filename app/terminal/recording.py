@@ -173,7 +173,7 @@ async def draw_picture(app: _Stage, session: Session, _: Report) -> str:
 
 @_on_stage
 async def draw_screens(app: _Stage, session: Session, report: Report) -> tuple[dict[Scene, str], Simulation]:
-    """Return the screen of each caption that has one, as SVG for print and without the caption; and the computed run."""
+    """Return the screen of each caption that has one, as SVG for print, and the run. The caption is left out."""
     app.apply_theme(PRINT_THEME, is_kept=False)
     screens = {}
     slides = list_slides(session)

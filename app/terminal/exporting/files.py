@@ -11,7 +11,7 @@ from app.timeline.slides import drop_notes
 from chain.replay import read
 from chain.snapshot import Report, ignore_progress
 
-DRAWING_SHARE = 0.35
+DRAWING_SHARE = 0.55
 """The part of a GIF's work in which its frames are drawn as text."""
 SCREENS_SHARE = 0.8
 """The part of a handout's work in which its captions' screens are drawn."""

@@ -17,6 +17,7 @@ import pytest_asyncio
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.run.classes.students import Removal
+from app.run.snapshots import run_cache
 from app.server.api import Server, build_api
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
@@ -91,6 +92,17 @@ async def test_a_terminal_mirrors_the_run_and_mines_for_its_own_wallet(host: Ses
         await wait_until(lambda: any("own node" in notice for notice in joined.notices))
         assert len(host.session.simulation.log) == before
         assert not joined.is_presenting
+
+
+async def test_a_terminal_begins_at_a_cached_state(host: SessionHost, joined: Joined, monkeypatch: Any) -> None:
+    monkeypatch.setattr(run_cache, "MIN_WORK", 10)
+    earlier = host.session.build_branch(4 * MINUTE)
+    earlier.run_until(4 * MINUTE)
+    run_cache.cache_run(earlier)
+    async with joined.run_test(size=(80, 24)):
+        await wait_until(lambda: joined.session is not None and joined.session.now_us >= 5 * MINUTE)
+        assert not joined.session.is_mostly_new
+        assert host.world.history.short_digests.startswith(joined.world.history.short_digests)
 
 
 async def test_a_terminal_answers_the_teachers_question(access: Authenticator, joined: Joined) -> None:

@@ -184,6 +184,20 @@ def test_a_handout_draws_the_network_only_for_a_caption_without_a_screen(still_a
     assert not re.search(r"https?://(?!www.w3.org/2000/svg)", page), "it needs no internet connection"
 
 
+def test_a_handout_with_screens_computes_its_run_once(still_app, tmp_path, monkeypatch) -> None:
+    events = watch_events(monkeypatch)
+    run = build(read_shipped_scenario("classroom"), 7)
+    run.run_until(TimeUs(60 * SECOND))
+    needed = events.copy()
+    events.clear()
+    captions = (put_location(Bookmark(30 * SECOND, "Waiting"), Location("mempool")), Bookmark(run.now_us, "The end"))
+    Saves(tmp_path / "saves").write("monday", record(run, captions))
+    result = CliRunner().invoke(cli, ["saves", "export", "monday", str(tmp_path / "talk.html")])
+    assert result.exit_code == 0, result.output
+    assert events == needed
+    assert "Bids" in (tmp_path / "talk.html").read_text(encoding="utf-8")
+
+
 def test_the_gif_of_a_fork_is_small_and_waits_at_each_caption(tmp_path) -> None:
     target = tmp_path / "fork.gif"
     result = CliRunner().invoke(cli, ["saves", "export", "a-fork", str(target)])
@@ -207,7 +221,7 @@ def test_a_gif_plays_a_long_run_faster_and_has_no_words_that_flash_by(still_app)
     assert not [text for text in texts if "started" in text]
 
 
-def test_each_frame_of_a_gif_looks_like_its_screen_drawn_in_one_piece(still_app) -> None:
+def test_each_frame_of_a_gif_matches_its_screen_drawn_in_full(still_app) -> None:
     run = build(read_shipped_scenario("classroom"), 7)
     run.run_until(TimeUs(15 * SECOND))
     words = "Ein Café, 区块 and مرحبا"

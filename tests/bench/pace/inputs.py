@@ -7,6 +7,7 @@ import json
 import shutil
 import subprocess
 import sys
+from collections.abc import Sequence
 from itertools import cycle, islice, product
 from pathlib import Path
 from random import Random
@@ -49,29 +50,35 @@ NODE = NodeId(0)
 PASSWORD = "violet tractor 81"
 PHRASE = "legal winner thank year wave sausage worth useful legal winner thank yellow"
 CAPTIONS = 10
-LOCATIONS = (*map(Location, ("network", "chain", "mempool", "analytics")), Location("node", "node 4"))
+LOCATIONS = (*map(Location, ("network", "chain", "mempool")), Location("node", "node 4"))
+WITH_ANALYTICS = (*LOCATIONS[:3], Location("analytics"), *LOCATIONS[3:])
+"""Each caption on Analytics costs an analysis of the run up to its moment, so these have rows of their own."""
 SYLLABLES = ("bdfklmrstv", ("a", "el", "io", "ou", "é"), ("bo", "da", "ki", "lu", "mi", "na", "ra", "sho"))
 PLACES = ("Toronto", "New York", "London", "Madrid", "Singapore", "australia")
 TOKEN_EVERY = 10
 """Minutes."""
 
 
-def make_forks(span: str, caption_count: int = CAPTIONS) -> None:
+def make_forks(span: str, caption_count: int = CAPTIONS, locations: Sequence[Location] = LOCATIONS) -> None:
     """A run with many forks, and captions at equal intervals that go through the screens."""
     _make_keys()
     run = _build("classroom", "consensus.protocol=ghost", "consensus.interval=5s")
     checkpoints = Checkpoints()
     run_to(run, parse_span(span), checkpoints)
     captions = []
-    for number, location in zip(range(caption_count), cycle(LOCATIONS)):
+    for number, location in zip(range(caption_count), cycle(locations)):
         words = f"Part {number}: two miners have found a block at the same height, and only one can stay."
         caption = Bookmark(TimeUs(run.now_us * number // caption_count), words, f"Ask who loses in part {number}.")
         captions.append(put_location(caption, location))
     _save(run, checkpoints, *captions)
 
 
+def make_charts(span: str) -> None:
+    make_forks(span, CAPTIONS, WITH_ANALYTICS)
+
+
 def make_lecture(caption_count: str) -> None:
-    make_forks("20m", int(caption_count))
+    make_forks("20m", int(caption_count), WITH_ANALYTICS)
 
 
 def make_network(node_count: str) -> None:

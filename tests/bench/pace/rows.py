@@ -11,7 +11,7 @@ class Row(NamedTuple):
     """What grows, and whatever else tells the row from others of its command."""
     sizes: tuple[str, str]
     arguments: str
-    """These, and the patterns below, may name the ``{size}``, its ``{hours}``, the ``{folder}`` and a free ``{port}``."""
+    """These and the patterns may name the ``{size}``, its ``{hours}``, the ``{folder}`` and a free ``{port}``."""
     given: str = ""
     """The function of inputs.py that makes the files which it needs."""
     job: int = 10
@@ -115,6 +115,7 @@ ROWS = (
     Row("saves show", "time", HOURS, "long", "forks"),
     *(Row("saves export", f"{kind}, time", HOURS, f"long out.{kind}", "forks")
       for kind in ("json", "csv", "svg", "png", "html")),
+    Row("saves export", "html with Analytics, time", HOURS, "long out.html", "charts"),
     Row("saves export", "html, not cached, time", HOURS, "long out.html", "forks", is_cached=False),
     *(Row("saves export", f"{kind}, time", ("3m", "30m"), f"long out.{kind}", "forks") for kind in ("cast", "gif")),
     *(Row("saves export", f"{kind}, captions", CAPTIONS, f"long out.{kind}", "lecture") for kind in ("html", "gif")),
@@ -162,6 +163,7 @@ RATIOS = (
     Ratio("tell: forks, time", "run: forks, time", 3),
     Ratio("tell: two-continents, time", "run: two-continents, time", 3),
     *(Ratio(f"saves export: {kind}, time", "analyse: time", 1.5) for kind in ("csv", "svg", "html")),
+    Ratio("saves export: html, not cached, time", "replay: time", 1.5),
 )
 MAX_GROWTH = {"lab futures: past": 2.5, "play: futures with H, past": 2.5, "watch: time": 2}
 """Rows with a stricter limit than the growth of their job."""

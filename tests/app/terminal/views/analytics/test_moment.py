@@ -11,6 +11,7 @@ import pytest
 from app.run.faults.syntax import parse_fault
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
+from app.run.snapshots import run_cache
 from app.terminal.shell.next_slice import is_slice_due
 from app.timeline.analysed_run import AnalysedRun, describe_moment
 from app.timeline.locations import Location, put_location
@@ -22,6 +23,7 @@ from chain.replay import Bookmark, Replay, record
 from chain.scenario import apply_settings, build
 from chain.simulation.simulation import Simulation
 from chain.units import MINUTE, SECOND, TimeUs, format_time
+from tests.helpers.handled_events import watch_events
 
 pytestmark = pytest.mark.crossing
 
@@ -113,6 +115,33 @@ def test_a_far_jump_ahead_begins_at_a_checkpoint() -> None:
     early = analysed.advance(session, 60)
     session.seek(10 * MINUTE + SECOND)
     assert analysed.advance(session, 60) is not early
+
+
+def test_a_far_jump_ahead_begins_at_a_cached_state(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(run_cache, "MIN_WORK", 10)
+    session = Session(start(), is_playing=False)
+    session.simulation.run_until(6 * MINUTE)
+    run_cache.cache_run(session.simulation)
+    session.simulation.run_until(7 * MINUTE)
+    analysed = AnalysedRun()
+    analysed.advance(session, 60)
+    events = watch_events(monkeypatch)
+    session.seek(6 * MINUTE + 10 * SECOND)
+    assert analysed.advance(session, 60).now_us == session.cursor_us
+    assert events[0].time_us > 6 * MINUTE
+
+
+def test_a_far_jump_without_a_checkpoint_builds_only_one_copy() -> None:
+    session = Session(start(), is_playing=False)
+    session.simulation.run_until(7 * MINUTE)
+    analysed = AnalysedRun()
+    early = analysed.advance(session, 60)
+    session.build_branch = Mock(wraps=session.build_branch)
+    session.seek(6 * MINUTE)
+    while (late := analysed.advance(session, 0)) is None:
+        pass
+    assert late is early
+    assert session.build_branch.call_count == 1
 
 
 @pytest.mark.parametrize(("analysed_s", "shown_s"), [(None, 10), (10, 10), (20, 20)])
