@@ -2,12 +2,11 @@
 
 Run it by hand::
 
-    pip install pyrevm==0.3.7                   # for this benchmark only
     python tests/bench/bench_evm.py [calls | short-calls] [transactions] [--anvil FILE] [--only TEXT]
 
-It gets solc, Anvil and Uniswap's compiled contracts from npm, in the versions below. Both sides of a comparison run in
-turns, so that other work on the machine matters little. Each row has the median and the range of the turns' ratios, and
-the ratio of an earlier first turn, in which chainroom also translates the contracts.
+It gets solc, Anvil and Uniswap's compiled contracts from npm, and pyrevm with uv, in the versions below. Both sides of
+a comparison run in turns, so that other work on the machine matters little. Each row has the median and the range of
+the turns' ratios, and the ratio of an earlier first turn, in which chainroom also translates the contracts.
 """
 
 import argparse
@@ -17,6 +16,7 @@ import os
 import platform
 import socket
 import subprocess
+import sys
 import tarfile
 import tempfile
 import time
@@ -37,6 +37,7 @@ from chain.contracts.evm import Account, Context, MemoryHost, Message, execute_m
 from chain.crypto.keccak import compute_keccak
 from chain.units import Address
 
+REVM = ("--python", "3.12", "--with", "pyrevm==0.3.7")
 SOLC = "solc@0.8.28"
 ANVIL = f"@foundry-rs/anvil-linux-{'arm64' if platform.machine() == 'aarch64' else 'amd64'}@1.7.1"
 V2_CORE = "@uniswap/v2-core@1.0.1"
@@ -139,17 +140,19 @@ def call_ours(code: bytes, data: bytes) -> tuple[float, int]:
     return time.process_time() - started_s, result.gas_used
 
 
-def call_revm(code: bytes, data: bytes) -> tuple[float, int]:
-    import pyrevm
-
-    machine = pyrevm.EVM(gas_limit=2**60)
-    machine.insert_account_info("0x" + CONTRACT.hex(), pyrevm.AccountInfo(code=code))
-    started_s = time.process_time()
-    machine.message_call("0x" + CALLER.hex(), "0x" + CONTRACT.hex(), calldata=data, gas=10**9)
-    return time.process_time() - started_s, machine.result.gas_used
+def start_revm() -> subprocess.Popen[str]:
+    script = Path(__file__).with_name("revm_calls.py")
+    command = [sys.executable, "-m", "uv", "run", "--quiet", "--no-project", *REVM, str(script)]
+    return subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
 
-def bench_calls(groups: dict[str, dict[str, int]], only: str) -> None:
+def call_revm(revm: subprocess.Popen[str], code: bytes, data: bytes) -> tuple[float, int]:
+    print(CALLER.hex(), CONTRACT.hex(), code.hex(), data.hex(), file=revm.stdin, flush=True)
+    seconds, gas = revm.stdout.readline().split()
+    return float(seconds), int(gas)
+
+
+def bench_calls(revm: subprocess.Popen[str], groups: dict[str, dict[str, int]], only: str) -> None:
     workloads = list(compile_workloads())
     for group, arguments in groups.items():
         ratios = []
@@ -157,7 +160,8 @@ def bench_calls(groups: dict[str, dict[str, int]], only: str) -> None:
             label = f"{compiler}, {name}"
             if name in arguments and only in label:
                 data = compute_keccak(f"{function}(uint256)".encode())[:4] + arguments[name].to_bytes(32)
-                ratios.append(compare(label, partial(call_ours, code, data), partial(call_revm, code, data), "revm"))
+                theirs = partial(call_revm, revm, code, data)
+                ratios.append(compare(label, partial(call_ours, code, data), theirs, "revm"))
         if ratios:
             print(f"= {group}: {min(ratios):.1f} to {max(ratios):.1f}, median {median(ratios):.1f}\n")
 
@@ -327,10 +331,9 @@ def main() -> None:
     parser.add_argument("--anvil", help="Anvil's own program; the script in node_modules/.bin only starts it")
     parser.add_argument("--only", default="", help="measure only the rows with this text")
     asked = parser.parse_args()
-    if "calls" in asked.parts:
-        bench_calls(LONG_CALLS, asked.only)
-    elif "short-calls" in asked.parts:
-        bench_calls(SHORT_CALLS, asked.only)
+    if {"calls", "short-calls"} & set(asked.parts):
+        with start_revm() as revm:
+            bench_calls(revm, LONG_CALLS if "calls" in asked.parts else SHORT_CALLS, asked.only)
     if "transactions" in asked.parts:
         bench_transactions(asked.anvil, asked.only)
 
