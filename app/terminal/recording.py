@@ -2,7 +2,7 @@
 
 import asyncio
 import json
-from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
 from io import StringIO
 from math import ceil
 from typing import Any, Final, NamedTuple, Protocol
@@ -10,6 +10,7 @@ from typing import Any, Final, NamedTuple, Protocol
 from rich.console import Console
 from textual.geometry import Size
 from textual.pilot import Pilot
+from textual.strip import Strip
 from textual.widget import Widget
 
 from app.base.models import CaptionView
@@ -29,6 +30,7 @@ from app.timeline.captions import ON_WAY
 from app.timeline.locations import Scene, read_scene
 from app.timeline.slides import compute_reading_s, find_index, find_slide, has_slides, hide_notes, list_slides
 from chain.replay import Bookmark
+from chain.simulation.simulation import Simulation
 from chain.snapshot import Report, ignore_progress
 from chain.units import SECOND, TimeUs
 
@@ -55,7 +57,7 @@ GIF_PACE: Final = _Pace(2, 30)
 class Frame(NamedTuple):
     """A picture of a film."""
 
-    svg: str
+    rows: Sequence[Strip]
     lasts_s: float
 
 
@@ -171,8 +173,8 @@ async def draw_picture(app: _Stage, session: Session, _: Report) -> str:
 
 
 @_on_stage
-async def draw_screens(app: _Stage, session: Session, report: Report) -> dict[Scene, str]:
-    """Return the screen of each caption that has one, as SVG for print. The caption itself is left out."""
+async def draw_screens(app: _Stage, session: Session, report: Report) -> tuple[dict[Scene, str], Simulation]:
+    """Return the screen of each caption that has one, as SVG for print, and the run. The caption is left out."""
     app.apply_theme(PRINT_THEME, is_kept=False)
     screens = {}
     slides = list_slides(session)
@@ -184,7 +186,7 @@ async def draw_screens(app: _Stage, session: Session, report: Report) -> dict[Sc
             rows = render_screen(app.screen)
             bars = (bar.region.y for bar in app.screen.query(CaptionBar) if bar.display)
             screens[scene] = build_plain_svg(rows[: next(bars, len(rows))])
-    return screens
+    return screens, session.simulation
 
 
 def _iter_shots(session: Session, pace: _Pace) -> Iterator[_Shot]:
@@ -216,7 +218,7 @@ async def draw_frames(app: _Stage, session: Session, report: Report) -> list[Fra
     app.is_narrated = False  # nobody can pause a GIF, and these sentences change too fast to be read
     app.follow_run()  # it bookmarks attacks on contracts
     shots = _play(app, session, GIF_PACE, report)
-    return [Frame(build_plain_svg(render_screen(app.screen)), shot.lasts_s) async for shot in shots]
+    return [Frame(render_screen(app.screen), shot.lasts_s) async for shot in shots]
 
 
 @_on_stage
