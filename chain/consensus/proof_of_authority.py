@@ -21,7 +21,7 @@ heads of equal difficulty, which EIP-225 leaves open and which have halted netwo
 Besu (``CliqueHelpers``): the smallest distance from the signer's turn wins, while the EIP's text says the largest.
 
 Simplifications: Signatures are Ed25519 instead of secp256k1, so a block names its signer. There are no vanity bytes.
-Nodes accept blocks from the future at once. The variant ``aura`` is in chain/consensus/aura.py.
+The variant ``aura`` is in chain/consensus/aura.py.
 """
 
 from collections.abc import Iterable

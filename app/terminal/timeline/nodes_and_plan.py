@@ -201,10 +201,6 @@ class PlanDialog(ChoiceDialog):
     def _show_scenario(self, scenario: Scenario, key: str, news: str = "") -> None:
         self._show_draft(self.draft._replace(scenario=scenario), key, news)
 
-    def _get_key(self) -> str:
-        option = self._list.highlighted_option
-        return "" if option is None else option.id or ""
-
     def choose(self, key: str) -> None:
         """Edit a line."""
         kind, _, number = key.partition("/")
