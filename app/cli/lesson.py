@@ -138,12 +138,13 @@ def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | No
     type=click.IntRange(1, 1000),
     help="Number of seeds to test.",
 )
-@click.option("--outcomes", "lists_outcomes", is_flag=True, help="Print the outcome of each value on a figure.")
+@click.option("--outcomes", "lists_outcomes", is_flag=True, help="Print the outcome of each value that was tried.")
 def check_lesson(file: str, seeds: int, lists_outcomes: bool) -> None:
     """Test the lesson in FILE, or the one with this name. Exit with 1 if it is faulty.
 
     On each seed, its solution must pass, its wrong solutions and doing nothing must fail, and its claims must hold.
-    Every value that a figure allows must succeed or end in a setback.
+    Each value that it tries on a figure must succeed or end in a setback. Of long sliders, texts and figures with very
+    many values, it tries only a sample, and says so.
     """
     from app.cli.lesson_check import check
     from app.course.catalogue import find_lesson, find_own_file, is_known

@@ -106,7 +106,8 @@ def _print_trial(trial: Trial) -> None:
 
 def _print_survey(survey: Survey, *, lists_outcomes: bool) -> None:
     right = sum(outcome.is_right for outcome in survey.outcomes)
-    played = f"{'' if survey.is_whole else 'a sample of '}{plural(len(survey.outcomes), 'value')}"
+    are_all = survey.is_whole and not survey.is_sampled
+    played = f"{'' if are_all else 'a sample of '}{plural(len(survey.outcomes), 'value')}"
     print_text(f"played {played} on the figure of step {survey.step}: {right} right, the others explained")
     for outcome in survey.outcomes if lists_outcomes else ():
         entries = " ".join(f"{key}={entry!r}" for key, entry in outcome.entries.items())

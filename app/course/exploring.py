@@ -44,6 +44,8 @@ class Exploration(NamedTuple):
     commitments: list[Values]
     is_whole: bool
     """Whether the search has ended by itself. Long scales and texts are always sampled."""
+    is_sampled: bool
+    """Whether a figure has such a control."""
 
 
 def find_route(run: LessonRun, values: Values) -> list[Gesture]:
@@ -108,6 +110,7 @@ def explore(run: LessonRun) -> Exploration:
     frontier = deque([build_moment(run).entries])
     queued: set[tuple[object, ...]] = set()
     seen: set[Signature] = set()
+    is_sampled = False
     while frontier and len(seen) < MAX_EXPLORED:
         entries = frontier.popleft()
         figures = list_figures(run, entries)
@@ -117,6 +120,7 @@ def explore(run: LessonRun) -> Exploration:
         seen.add(signature)
         committed = [entries] if _has_button(figures) else []
         for control, _, changed in _iter_moves(figures, entries, solution):
+            is_sampled |= _is_sampled(control)
             if commits(control):
                 committed.append(changed)
             elif (move := (control.id, *_get_inputs(step, changed).items(), *signature[1])) not in queued:
@@ -125,7 +129,7 @@ def explore(run: LessonRun) -> Exploration:
         for inputs in (_get_inputs(step, entered) for entered in committed if step.is_complete(entered)):
             if inputs not in commitments:
                 commitments.append(inputs)
-    return Exploration(commitments, is_whole=not frontier)
+    return Exploration(commitments, is_whole=not frontier, is_sampled=is_sampled)
 
 
 def _has_button(figures: list[Figure]) -> bool:
@@ -154,13 +158,20 @@ def _iter_moves(figures: list[Figure], entries: Entries, aim: Values) -> Iterato
                 yield control, value, entries | control.apply(value)
 
 
+def _is_sampled(control: Control) -> bool:
+    """Return whether a control has too many values to try them all."""
+    if isinstance(control, Drag):
+        return control.most - control.least + 1 > SHORT_SCALE
+    return isinstance(control, Type)
+
+
 def _list_values(control: Control, aim: Values) -> list[str]:
     if isinstance(control, Type):
         return [*dict.fromkeys((aim.get(control.key, ""), "", ODD_TEXT))]
     if not isinstance(control, Drag):
         return [""]
     scale = range(control.least, control.most + 1)
-    if len(scale) <= SHORT_SCALE:
+    if not _is_sampled(control):
         return [*map(str, scale)]
     values = [scale[(len(scale) - 1) * sample // (SAMPLES - 1)] for sample in range(SAMPLES)]
     with suppress(ValueError):

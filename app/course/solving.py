@@ -72,6 +72,9 @@ class Survey(NamedTuple):
     step: int
     outcomes: list[Outcome]
     is_whole: bool
+    """Whether all that the search has found was played."""
+    is_sampled: bool
+    """Whether the search has tried only some values of a long scale or a text."""
 
 
 def _open(lesson: Lesson, simulation: Simulation, bookmarks: list[Bookmark]) -> LessonRun:
@@ -243,14 +246,14 @@ def survey_figure(lesson: Lesson, solved: LessonRun, limit: int) -> Survey:
     try:
         run.leave_moment()
         find_route(run, run.progress.step.solution)
-        commitments, is_whole = explore(run)
+        commitments, is_whole, is_sampled = explore(run)
         played = commitments[:: -(-len(commitments) // limit) or 1]
         outcomes = [_survey(lesson, run, entries) for entries in played]
     except (FaultyLesson, NoRoute) as fault:
         raise FaultyLesson(str(fault)) from None
     except ChainroomError as error:
         raise FaultyLesson(f"the figure of step {number} cannot be played: {describe_error(error)}") from None
-    return Survey(number, outcomes, is_whole and played == commitments)
+    return Survey(number, outcomes, is_whole and played == commitments, is_sampled)
 
 
 def _survey(lesson: Lesson, start: LessonRun, entries: Values) -> Outcome:

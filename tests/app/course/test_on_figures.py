@@ -162,3 +162,10 @@ def test_claims_use_documented_tags_and_no_wording(lesson):
     arguments = " ".join(re.findall(r"tagged\(((?:(?:joined\()?'[^']*'(?:, )?)+)", " ".join(conditions)))
     names = {re.sub(r"=.*|-\d.*", "", tag) for tag in re.findall(r"'([^']*)'", arguments)}
     assert {name for name in names - {*get_args(State)} if f"`{name}" not in documented} == set()
+
+
+@pytest.mark.slow
+def test_lesson_check_says_when_it_has_only_sampled_a_slider():
+    output = CliRunner().invoke(cli, ["lesson", "check", "double-spend", "--seeds", "1"]).output
+    assert "played 9 values on the figure of step 1" in output
+    assert "played a sample of 10 values on the figure of step 2" in output
