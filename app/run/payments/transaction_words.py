@@ -42,13 +42,21 @@ STATE_MARKS: Final[dict[State, tuple[str, Tone]]] = {
     "expired": ("✖", "stale"),
     "refused": ("✖", "bad"),
 }
+TOO_LATE: Final = "too late"
 AT_RISK: Final = "at risk"
 RISK_MARK: Final[tuple[str, Tone]] = ("▲", "warning")
 
 
 def name_state(payment: Payment) -> str:
     """Return a payment's state as people read it."""
+    if payment.state == "replaced" and has_come_too_late(payment.view):
+        return TOO_LATE
     return AT_RISK if payment.is_at_risk else payment.state
+
+
+def has_come_too_late(view: TransactionView) -> bool:
+    """Return whether a transaction, such as a speed-up, has lost to the earlier one that it was meant to replace."""
+    return isinstance(view.reason, reasons.Replaced) and view.reason.is_late
 
 
 def get_exported_state(payment: Payment) -> State:

@@ -1,4 +1,4 @@
-"""The explorer's lists: accounts, double spends and contracts."""
+"""The explorer's lists: accounts, reused nonces and contracts."""
 
 from typing import Final
 
@@ -133,7 +133,8 @@ def build_double_spends(simulation: Simulation, holders: Holders, at_us: TimeUs)
     )
     meaning = (
         "A chain accepts each nonce of an account only once, so it can include only one of the two transactions. "
-        "Another branch may include the other one. This is how merchants who don't wait for confirmations get cheated."
+        "A speed-up or a cancellation reuses a nonce, and so may a sender whose payment has expired or been undone. "
+        "It is a double spend if a merchant has already relied on the transaction that loses."
     )
     return Listing(f"✗ {plural(len(pairs), 'pair')}", meaning, fields, table)
 

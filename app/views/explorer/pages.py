@@ -45,7 +45,10 @@ LISTS: Final = {
         "Stale blocks", "stale orphaned uncle blocks forks reorg", "blocks off the canonical branch", build_stale_blocks
     ),
     b"doubles": ListSpec(
-        "Double spends", "double spend conflict replaced nonce", "one nonce, two transactions", build_double_spends
+        "Reused nonces",
+        "reused nonces double spends conflict replaced",
+        "one nonce, two transactions",
+        build_double_spends,
     ),
     b"events": ListSpec(
         "Events",

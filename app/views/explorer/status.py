@@ -17,10 +17,12 @@ from app.run.payments.transaction_words import (
     AT_RISK,
     RISK_MARK,
     STATE_MARKS,
+    TOO_LATE,
     describe_difference,
     describe_reason,
     describe_risk,
     describe_why,
+    has_come_too_late,
     has_no_effect,
     name_inclusion,
     name_own_node,
@@ -167,6 +169,8 @@ class Status(NamedTuple):
             parts = ["pending", f"in block #{number_block(view, view.undecided_block)}, which is undecided"]
         elif view.state == "pending":
             parts = ["pending", f"seen by {view.nodes_reached} of {plural(world.node_count, 'node')}"]
+        elif view.state == "replaced" and has_come_too_late(view):
+            parts = [f"{TOO_LATE}: an earlier transaction used its nonce"]
         elif view.state == "replaced":
             parts = ["replaced: another transaction used its nonce"]
         else:

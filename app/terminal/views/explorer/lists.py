@@ -12,7 +12,7 @@ LISTS: Final = (
     Choice("events", "Events", "everything that happened, newest first"),
     Choice("rich", "Rich list", "all accounts, richest first"),
     Choice("stale", "Stale blocks", "blocks on the losing side of a fork"),
-    Choice("doubles", "Double spends", "same account, same nonce"),
+    Choice("doubles", "Reused nonces", "double spends, speed-ups and cancellations"),
     Choice("contracts", "List of contracts", "the code on the chain"),
     Choice("light", "Light client", "stores and checks only headers"),
     Choice("public", "Public chain", "where a hybrid network is anchored"),
