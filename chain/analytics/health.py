@@ -101,7 +101,7 @@ def list_stale(view: BlockWindow) -> list[BlockRecord]:
     path = view.reader.path
     joined = view.outcomes.list_joined(view.start_us, view.at_us)
     lost = [record for record in joined if record.height < len(path) and path[record.height] is not record]
-    ahead = [record for record in joined if record.height >= len(path) and not view.outcomes.is_canonical(record)]
+    ahead = [record for record in joined if record.height >= len(path) and view.outcomes.is_stale(record)]
     return lost if view.reader.joining.counts_proposals else lost + ahead
 
 

@@ -21,10 +21,15 @@ class Outcomes:
         self._until_us = world.now_us if until_us is None else until_us
         self._joined_us: Times = np.zeros(0, dtype=np.int64)
         self._chain = list(world.tree.iter_branch(self._joining.get_head(self._until_us)))[::-1]
+        self._ahead = self._joining.find_ahead(self._until_us)
 
     def is_canonical(self, record: BlockRecord) -> bool:
         """Return whether a block is on the canonical chain."""
         return record.height < len(self._chain) and self._chain[record.height] is record
+
+    def is_stale(self, record: BlockRecord) -> bool:
+        """Return whether a block that has joined is neither on the canonical chain nor ahead of it."""
+        return not self.is_canonical(record) and record.index not in self._ahead
 
     def covers(self, head: BlockRecord, at_us: int) -> bool:
         """Return whether these outcomes apply to a branch at a moment."""

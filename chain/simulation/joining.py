@@ -39,6 +39,20 @@ class Joining:
         """Return the blocks of the chain after genesis, oldest first."""
         return list(self._world.tree.iter_branch(self.get_head(at_us)))[-2::-1]
 
+    def find_ahead(self, at_us: TimeUs | None = None) -> set[int]:
+        """Return the indexes of the blocks on top of the chain that are dated too far ahead to count, but not stale.
+
+        Nodes with fast clocks may already follow them.
+        """
+        world = self._world
+        if world.tables.clocks is None or self.is_voted:
+            return set()
+        head = self.get_head(at_us)
+        stop = world.tree.count_published(world.now_us if at_us is None else at_us)
+        later = world.tree.records[head.index + 1 : stop]
+        higher = (record for record in later if record.height > head.height)
+        return {record.index for record in higher if record.get_ancestor(head.height) is head}
+
     def compute_times(self, records: Sequence[BlockRecord]) -> list[TimeUs]:
         """Return when each block joined; NEVER if it has not.
 

@@ -189,12 +189,12 @@ def compute_fault(world: World, fault: ActiveFault, canonical: list[BlockRecord]
 def compute_blocks(world: World, canonical: list[BlockRecord]) -> dict[str, Any]:
     """Return the number of blocks and of stale blocks, and the mean interval.
 
-    A proposal that has failed, or is still under vote, is neither canonical nor stale.
+    A proposal that has failed, or is still under vote, is neither canonical nor stale. Nor is a block that is ahead.
     """
     joining = Joining(world)
     proposed = len(world.tree) - 1
     kept = len(canonical)
-    stale = len(joining.list_joined()) - 1 - kept
+    stale = len(joining.list_joined()) - 1 - kept - len(joining.find_ahead())
     times_us = joining.compute_times(canonical)
     return {
         "proposed": proposed,

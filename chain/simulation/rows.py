@@ -19,13 +19,14 @@ def build_rows(world: World, table: str) -> list[dict[str, Any]]:
     canonical = {record.index: record for record in world.tree.iter_branch(joining.get_head())}
     joined = joining.list_joined()
     if table == "blocks":
+        not_stale = {*canonical, *joining.find_ahead()}
         return [
             {
                 "block": record.height,
                 "hash": record.hash.hex(),
                 "seconds": joined_us / SECOND,
                 "node": record.origin,
-                "is_stale": record.index not in canonical,
+                "is_stale": record.index not in not_stale,
                 "parent": record.parent.hash.hex() if record.parent else None,
                 "transactions": len(record.block.transactions),
                 "bytes": record.block.size_bytes,

@@ -317,3 +317,11 @@ def test_a_halt_does_not_deny_the_blocks_of_a_shorter_side(chainroom: Chainroom)
 def test_a_report_keeps_the_groups_of_a_partition(chainroom: Chainroom) -> None:
     Path("groups.toml").write_text(SPLIT.replace('where = "half"', "groups = [[0, 1], [2, 3]]"))
     assert "partition n00 n01 | n02 n03:" in chainroom("run", "groups.toml", "--until", "2m").stdout
+
+
+def test_a_chain_without_a_fork_has_no_stale_blocks_when_all_clocks_are_fast(chainroom):
+    skew = 'event=[{at="10s", command="clock-skew", where="all", by="5m"}]'
+    options = ("classroom-pos", "--seed", "1", "--set", skew)
+    assert " 0 stale" in chainroom("run", *options, "--until", "10m").stdout
+    chainroom("run", *options, "--until", "2m", "--save", "fast")
+    assert re.search(r"stale_rate +0 +%", chainroom("analyse", "fast", "--metric", "stale_rate").stdout)

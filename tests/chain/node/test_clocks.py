@@ -3,6 +3,7 @@
 import pytest
 
 import chainroom
+from chain.adversary.byzantine import OtherView
 from chain.consensus.file_loading import register
 from chain.consensus.gasper import KEPT_EPOCHS, get_vote_topic
 from chain.consensus.protocol_file import ProtocolFile
@@ -156,3 +157,16 @@ def test_a_protocol_file_treats_a_wrong_clock_as_before():
     protocol = register(ProtocolFile("mine.py", VOTING))
     old, new = (play(protocol, skew("n03", "25s"), until="2m", rules_version=version) for version in (8, 9))
     assert old.compute_digest() == new.compute_digest()
+
+
+@pytest.mark.parametrize(("fast", "has_fork"), [(12, False), (10, True)])
+def test_the_blocks_that_fast_validators_follow_are_not_stale(fast, has_fork):
+    run = play("stake", skew(",".join(f"n{node:02}" for node in range(fast)), "5m"), until="10m")
+    world = run.world
+    views = (OtherView(world.view(node), world.now_us + world.skews_us[node]) for node in range(fast))
+    head = max(map(world.consensus.rules.head, views), key=lambda record: record.height)
+    assert head.height > world.get_canonical().height + 1
+    lost = len(world.tree) - 1 - head.height
+    assert bool(lost) == has_fork
+    assert compute_report(run)["blocks"]["stale"] == lost
+    assert sum(row["is_stale"] for row in run.to_rows("blocks")) == lost
