@@ -53,7 +53,7 @@ async def save_as(player, name):
     await player.until(lambda: player.session.tag.save.name == name)
 
 
-async def test_the_label_is_saved_exported_and_told(tmp_path):
+async def test_the_label_is_in_saves_exports_and_the_narration(tmp_path):
     async with play(tmp_path, (120, 36)) as player:
         await open_save(player, "talk")
         await replay_with_interval(player, "60s")

@@ -18,6 +18,7 @@ async def test_a_speed_up_that_comes_too_late_is_neither_replaced_nor_a_double_s
         await player.advance(25)
         await player.see("✖ too late")
         await player.press(*in_menu("Lists"), *"double", "enter")
-        await player.see("Reused nonces", "too late")
+        await player.see("Reused nonces", "1 pair")
         assert "Double spends" not in player.text
-        assert "replaced" not in player.text
+        await player.press("enter")
+        await player.see("too late: an earlier transaction")
