@@ -164,7 +164,8 @@ def test_claims_use_documented_tags_and_no_wording(lesson):
     assert {name for name in names - {*get_args(State)} if f"`{name}" not in documented} == set()
 
 
-@pytest.mark.parametrize(("most", "line"), [(15, "played 16 values"), (16, "played a sample of 9 values")])
-def test_lesson_check_says_when_it_has_only_sampled_a_slider(most, line, tmp_path):
-    checked = check(tmp_path, OWN_LESSON.replace("max = 9", f"max = {most}"))
-    assert line in checked.output
+@pytest.mark.slow
+def test_lesson_check_says_when_it_has_only_sampled_a_slider():
+    output = CliRunner().invoke(cli, ["lesson", "check", "double-spend", "--seeds", "1"]).output
+    assert "played 9 values on the figure of step 1" in output
+    assert "played a sample of 10 values on the figure of step 2" in output
