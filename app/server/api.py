@@ -80,7 +80,7 @@ def build_api(
     accounts and console. ``public_url`` is accepted, too, whichever host name a proxy passes on.
     """
     about: Any = {"title": "chainroom", "version": version("chainroom"), "openapi_url": f"{PREFIX}/openapi.json"}
-    about |= {"docs_url": None, "redoc_url": None}  # FastAPI's own pages load scripts from other sites
+    about |= {"docs": None}  # FastAPI's own pages load scripts from other sites
     if public_url is not None:  # redirects would name the server's own address
         about |= {"servers": [{"url": str(public_url)}], "redirect_slashes": False}
     max_body_bytes = DEV_BODY_LIMIT_BYTES if is_dev else BODY_LIMIT_BYTES
