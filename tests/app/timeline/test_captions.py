@@ -53,6 +53,18 @@ def test_a_partition_caption_counts_both_sides_and_then_the_lost_blocks(seed: in
     assert re.search(r"lost: \d+ blocks? (is|are) undone, the \d+(\.\d)? coins earned there are gone", caption)
 
 
+def test_the_caption_of_a_healing_claims_no_single_chain_during_a_new_fork() -> None:
+    session = open_run(1)
+    session.submit(parse_fault("partition half"))
+    play(session, 150)
+    session.submit(c.Heal())
+    while "All nodes follow one chain again" not in play(session, 1):
+        assert session.now_us < 600 * SECOND
+    for node in (3, 8):
+        session.submit(c.MineBlock(node))
+    assert play(session, 0.5).startswith("One side of the earlier fork has won. The other one lost: ")
+
+
 def test_a_fork_caption_names_the_miners_as_soon_as_it_is_requested() -> None:
     session = open_run(2)
     for node in (3, 8):
