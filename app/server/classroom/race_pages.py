@@ -58,7 +58,7 @@ class PoolModel(BaseModel):
     members: int
     percent: int = Field(description="Share of the class's hash rate.")
     blocks: int = Field(description="How many of the class's `recent_blocks` they have found.")
-    paid: int = Field(description="Members who have earned something from these.")
+    paid: int = Field(description="Members who have earned something from those that it has found.")
 
 
 class RoundModel(BaseModel):
@@ -160,7 +160,7 @@ def _describe_winner(room: Classroom) -> WinnerModel | None:
 
 def _list_pools(room: Classroom, finds: list[Find], taps: dict[int, int]) -> list[PoolModel]:
     chosen = room.mining.pools.notes.chosen
-    paid = {node for find in finds for node in find.taps}
+    paid = {(find.pool, node) for find in finds for node in find.taps}
     groups = {name: set[int]() for name in (*POOLS, "")}
     for node in room.host.world.tables.owners:
         groups[chosen.get(node, "")].add(node)
@@ -171,7 +171,7 @@ def _list_pools(room: Classroom, finds: list[Find], taps: dict[int, int]) -> lis
             members=len(nodes),
             percent=round(100 * sum(taps.get(node, 0) for node in nodes) / total),
             blocks=sum(find.pool == name for find in finds),
-            paid=len(nodes & paid),
+            paid=sum((name, node) in paid for node in nodes),
         )
         for name, nodes in groups.items()
         if nodes

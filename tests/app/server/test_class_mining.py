@@ -114,6 +114,20 @@ async def test_a_pool_pays_its_members_once_across_a_restart_and_going_back(room
     assert await room.do("teacher", "GET", "/class/messages") == []
 
 
+async def test_a_pool_gets_no_credit_for_what_its_member_has_earned_alone(room: SmallClass) -> None:
+    async def count_paid() -> dict[str, int]:
+        return {
+            pool["name"]: pool["paid"] for pool in (await room.do("teacher", "GET", "/class/screen"))["race"]["pools"]
+        }
+
+    await race(room, ("Ana",), 1)
+    assert await count_paid() == {"": 1}
+    await room.do("Ana", "PUT", "/class/me/pool", name="Otters")
+    assert await count_paid() == {"Otters": 0, "": 0}
+    await race(room, ("Ana",), 2)
+    assert await count_paid() == {"Otters": 1, "": 0}
+
+
 async def test_leaving_a_pool_counts_from_the_next_round(room: SmallClass) -> None:
     await room.do("Ana", "PUT", "/class/me/pool", name="Bees")
     await race(room, ("Ana",), 1)
