@@ -51,7 +51,7 @@ class MiningGame:
     def deal(self, node: int, *, has_tapped: bool = False, is_shown: bool = True) -> None:
         """Bring the block that a node hashes up to date, just before its page gets to see it.
 
-        New payments wait until the page ``is_shown`` with it.
+        New payments are taken in only while it ``is_shown`` there.
         """
         if self._is_stale(node) or (is_shown and self.race.round.is_job_old(node, has_tapped=has_tapped)):
             self._renew(node)

@@ -95,7 +95,7 @@ class MiningModel(RoundModel):
     tries: int = Field(description="Hashes that you have tried in this round.")
     prefix: str = Field(description="What you hash: this text, and then the number of the try, from 1.")
     upcoming: list[str] = Field(
-        description="How your next hashes begin, for a page to show with each tap, if it has any."
+        description="How your next hashes begin, so that a page can show them with each tap."
     )
     pool: str = Field(description="The pool that you have chosen, or empty.")
     is_changing: bool = Field(description="Whether that choice only takes effect in the next round.")
@@ -241,9 +241,8 @@ def describe_mining(room: Classroom, node: int) -> MiningModel | None:
     shared, finds = room.share(_describe_round)
     present = room.mining.race.round
     tries = present.get_runner(node).tries
-    is_offered = "mining" in room.share(list_controls)
-    room.mining.deal(node, is_shown=is_offered)
-    upcoming = present.list_upcoming(node, UPCOMING_TAPS * HASHES_PER_TAP) if is_offered else []
+    room.mining.deal(node, is_shown="mining" in room.share(list_controls))
+    upcoming = present.list_upcoming(node, UPCOMING_TAPS * HASHES_PER_TAP)
     pools = room.mining.pools
     pool = pools.notes.chosen.get(node, "")
     taken = {known.name for known in shared.pools}

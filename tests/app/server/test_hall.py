@@ -133,11 +133,9 @@ async def test_a_block_takes_in_payments_as_soon_as_the_race_is_on(room: SmallCl
     await room.do("Ana", "GET", "/class/me")
     await room.do("Ana", "POST", "/class/me/payments", to="Ben", amount="3")
     room.now_s += 5
-    assert (await room.do("Ana", "GET", "/class/me"))["mining"]["upcoming"] == []
+    assert "No payments" in (await room.do("Ana", "GET", "/class/me"))["mining"]["prefix"]
     await room.do("teacher", "PUT", "/class/plan/position", position=1)
-    mining = (await room.do("Ana", "GET", "/class/me"))["mining"]
-    assert "Ana pays Ben 3 CR" in mining["prefix"]
-    assert mining["upcoming"]
+    assert "Ana pays Ben 3 CR" in (await room.do("Ana", "GET", "/class/me"))["mining"]["prefix"]
 
 
 def test_the_benchmark_asks_as_often_as_the_pages() -> None:
