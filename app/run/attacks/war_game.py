@@ -4,6 +4,7 @@ Scores are computed from the run alone, so a saved run gives the same result.
 """
 
 from collections import Counter
+from functools import lru_cache
 from itertools import takewhile
 from typing import Final, NamedTuple
 
@@ -49,6 +50,7 @@ def get_team(world: World, teams: int, node: int) -> int:
     return node % teams + 1 if teams and (node in owners or not owners) else 0
 
 
+@lru_cache(maxsize=1024)  # each score prices all strikes so far
 def compute_price(command: c.FaultCommand, nodes: int = 1) -> int:
     """Return the price of a fault, or 0 if it is not for sale."""
     if not isinstance(command, c.LocalFault) or not command.duration:

@@ -1,5 +1,8 @@
 """A node's whole mempool, and the turn of each transaction in it."""
 
+from collections.abc import Callable
+from typing import Any
+
 from app.run import reasons
 from app.run.blocks.block_projection import iter_fillings
 from app.run.cache import Latest
@@ -7,18 +10,62 @@ from chain.consensus.block_tree import BlockRecord
 from chain.ledger.parameters import LedgerParameters
 from chain.node.mempool import NodeMempool
 from chain.simulation.world import World
-from chain.units import Hash, NodeId, TimeUs
+from chain.units import NEVER, SECOND, Hash, NodeId, TimeUs
 
 Turn = reasons.NextBlock | reasons.Outbid | reasons.CrowdedOut
 
-_latest = Latest[NodeMempool]()
-"""Several parts of a page ask for the same one."""
+_calm_spans = Latest[range]()
+_while_calm = Latest[dict[object, Any]]()
+_for_a_moment = Latest[dict[object, Any]]()
+
+
+def remember[T](world: World, at_us: TimeUs, head: BlockRecord, key: object, compute: Callable[[], T]) -> T:
+    """Return something that follows from a mempool on top of a block. It must not refer to the world.
+
+    Several parts of a page ask for the same, and so does a phone every two seconds while its payment waits.
+    """
+    changes = len(world.history.records), world.network.links.count_changes(world.now_us)
+    if _is_calm(world, at_us, head, changes):
+        known = _while_calm.get(world, changes, dict)
+    else:
+        known = _for_a_moment.get(world, (changes, at_us, world.kernel.steps), dict)
+    if (head.index, key) not in known:
+        known[head.index, key] = compute()
+    found: T = known[head.index, key]
+    return found
+
+
+def _is_calm(world: World, at_us: TimeUs, head: BlockRecord, changes: object) -> bool:
+    """Return whether all that waits has arrived everywhere since the run's latest event, and nothing has expired."""
+    records = world.history.records
+    is_worth_checking = bool(records) and at_us >= records[-1].time_us + SECOND
+    is_on_best = head is world.transactions.best  # on another block, more may wait than the table lists as open
+    return is_worth_checking and is_on_best and at_us in _calm_spans.get(world, changes, lambda: _find_calm_span(world))
+
+
+def _find_calm_span(world: World) -> range:
+    arrived_us = 0
+    expires_us: int = NEVER
+    for record in world.transactions.open.values():
+        arrival = record.spread.arrival
+        arrived_us = int(arrival.max(where=arrival < NEVER, initial=arrived_us))
+        expires_us = min(expires_us, record.submitted_us + world.ledger.parameters.expiry_us)
+    return range(arrived_us, expires_us)
 
 
 def get_mempool(world: World, node: NodeId, at_us: TimeUs, head: BlockRecord) -> NodeMempool:
     """Return a node's mempool on top of a block."""
-    key = node, at_us, head.hash, world.kernel.steps, len(world.history.records)
-    return _latest.get(world, key, lambda: world.view(node, at_us).compute_mempool(head))
+    return remember(world, at_us, head, node, lambda: world.view(node, at_us).compute_mempool(head))
+
+
+def get_queue(world: World, node: NodeId, at_us: TimeUs, head: BlockRecord) -> Queue:
+    """Return the turns in that mempool."""
+
+    def build() -> Queue:
+        mempool = get_mempool(world, node, at_us, head)
+        return Queue(mempool, world.ledger.next_base_fee(head.hash), world.ledger.parameters)
+
+    return remember(world, at_us, head, (Queue, node), build)
 
 
 class Queue:

@@ -15,7 +15,7 @@ Making a view costs a few lookups. Everything else is computed when it is asked 
 """
 
 from collections.abc import Mapping
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import count
 from typing import Literal, NamedTuple
 
@@ -30,7 +30,7 @@ from app.run.blocks.known_chain import KnownChain
 from app.run.blocks.movements import AssetMovement, get_coin_changes, has_run_code, read_token_movement, trace_coins
 from app.run.cache import per_world
 from app.run.faults.liveness import Liveness, get_groups, get_interval_us
-from app.run.payments.mempools import Queue, get_mempool
+from app.run.payments.mempools import get_queue, remember
 from app.run.payments.refusals import RefusedTransaction, list_refused
 from app.run.payments.token_approvals import Approval, read_approval
 from chain.access import Right
@@ -50,6 +50,8 @@ State = Standing | Literal["failed", "refused"]
 SideStanding = Literal["split", "forked", "behind"]
 """A node's block is canonical but can't reach all nodes, or it is on another branch, which may be lighter."""
 Submission = TransactionRecord | RefusedTransaction
+_Sent = tuple[NodeMempool, Mapping[Hash, Standing]]
+"""A sender's part of a mempool, and the standing of what isn't pending there."""
 
 _positions = per_world(dict[tuple[int, Hash], int])
 """Positions of transactions in blocks, by the block's index."""
@@ -378,10 +380,9 @@ class TransactionViews:
         self.node = node
         self.known = KnownChain(world, at_us, node)
         self.head = self.known.head
-        self._sent: dict[tuple[NodeId, Address], tuple[NodeMempool, Mapping[Hash, Standing]]] = {}
+        self._sent: dict[tuple[NodeId, Address], _Sent] = {}
         self._network = network
         self._weighings: dict[Hash, Liveness] = {}
-        self._queues: dict[NodeId, Queue] = {}
         self._others: dict[NodeId | None, TransactionViews] = {}
 
     def see_from(self, node: NodeId | None) -> TransactionViews:
@@ -478,21 +479,11 @@ class TransactionViews:
         """Return the node whose mempool counts. The canonical chain has none, so there it is the transaction's own."""
         return record.origin if self.node is None else self.node
 
-    def _read_sent(self, node: NodeId, sender: Address) -> tuple[NodeMempool, Mapping[Hash, Standing]]:
+    def _read_sent(self, node: NodeId, sender: Address) -> _Sent:
         if (node, sender) not in self._sent:
-            world = self.world
-            oldest_us = TimeUs(self.at_us - world.ledger.parameters.expiry_us)
-            head = get_node_head(world, node, self.at_us).hash
-            nonce = world.ledger.state(head).get_account(sender).nonce
-            sent = get_index(world).list_sent_from(sender, nonce, self.at_us, oldest_us)
-            held = sorted((record.spread.arrival_us(node), record.index, record.signed) for record in sent)
-            entries = [(arrival_us, signed) for arrival_us, _, signed in held]
-            mempool = compute_mempool(entries, world.ledger, head, self.at_us)
-            standings: dict[Hash, Standing] = {queued.signed.id: "queued" for queued in mempool.queued}
-            for refused in mempool.refused:
-                if refused.rule == "mempool/replacement":
-                    standings[refused.signed.id] = "replaced"
-            self._sent[node, sender] = mempool, standings
+            head = get_node_head(self.world, node, self.at_us)
+            compute = partial(_compute_sent, self.world, node, self.at_us, head, sender)
+            self._sent[node, sender] = remember(self.world, self.at_us, head, (node, sender), compute)
         return self._sent[node, sender]
 
     # Reasons ---------------------------------------------------------------------------------------------------------
@@ -571,7 +562,7 @@ class TransactionViews:
         node = NodeId(carrier)
         if record.spread.arrival_us(node) > self.at_us:
             return reasons.NotReceived(node)
-        queue = self._read_queue(node)
+        queue = get_queue(self.world, node, self.at_us, self.head)
         turn = queue.find_turn(record.id)
         if turn is None:
             return reasons.NotHeld(node)
@@ -585,11 +576,19 @@ class TransactionViews:
                 return reasons.EarlierNonce(transaction.nonce, earlier.transaction.nonce, cause)
         return turn
 
-    def _read_queue(self, node: NodeId) -> Queue:
-        if node not in self._queues:
-            mempool = get_mempool(self.world, node, self.at_us, self.head)
-            self._queues[node] = Queue(mempool, self.base_fee, self.world.ledger.parameters)
-        return self._queues[node]
+
+def _compute_sent(world: World, node: NodeId, at_us: TimeUs, head: BlockRecord, sender: Address) -> _Sent:
+    oldest_us = TimeUs(at_us - world.ledger.parameters.expiry_us)
+    nonce = world.ledger.state(head.hash).get_account(sender).nonce
+    sent = get_index(world).list_sent_from(sender, nonce, at_us, oldest_us)
+    held = sorted((record.spread.arrival_us(node), record.index, record.signed) for record in sent)
+    entries = [(arrival_us, signed) for arrival_us, _, signed in held]
+    mempool = compute_mempool(entries, world.ledger, head.hash, at_us)
+    standings: dict[Hash, Standing] = {queued.signed.id: "queued" for queued in mempool.queued}
+    for refused in mempool.refused:
+        if refused.rule == "mempool/replacement":
+            standings[refused.signed.id] = "replaced"
+    return mempool, standings
 
 
 def find_submission(world: World, transaction: Hash, at_us: TimeUs) -> Submission | None:

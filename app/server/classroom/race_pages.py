@@ -94,9 +94,7 @@ class MiningModel(RoundModel):
     hashes_per_tap: int
     tries: int = Field(description="Hashes that you have tried in this round.")
     prefix: str = Field(description="What you hash: this text, and then the number of the try, from 1.")
-    upcoming: list[str] = Field(
-        description="How your next hashes begin, so that a page can show them with each tap."
-    )
+    upcoming: list[str] = Field(description="How your next hashes begin, so that a page can show them with each tap.")
     pool: str = Field(description="The pool that you have chosen, or empty.")
     is_changing: bool = Field(description="Whether that choice only takes effect in the next round.")
     new_pool: str = Field(description="The name of a pool without members, if there is one.")
