@@ -32,6 +32,7 @@ REFUSALS: Final = {
     "press/overtaken": "A later press arrived first, so this one was not carried out. Try again if you still want it.",
     "press/unknown": "The server can't tell whether it has already done this, and has not done it now.",
 }
+_FAILURE: Final = build_error(500, "The server has failed at this request.")
 
 Subject = tuple[str, ...]
 """What a press changes, such as ``("controls", "is_locked")``. A subject includes all that begin with it."""
@@ -74,7 +75,7 @@ class Press:
     fingerprint: bytes
     """Of all that a repeat must have in common with it."""
     subjects: frozenset[Subject]
-    response: Response = field(default_factory=lambda: build_error(500, "The server has failed at this request."))
+    response: Response = _FAILURE
     is_answered: asyncio.Event = field(default_factory=asyncio.Event)
     answered_ms: int = 0
 

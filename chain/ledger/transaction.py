@@ -73,9 +73,11 @@ class Transaction(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_f
 class _TransactionCache:
     """Values of a SignedTransaction computed on first access. msgspec neither encodes nor compares them."""
 
-    __slots__ = ("envelope", "id", "is_signature_valid", "size_bytes")
+    __slots__ = ("envelope", "id", "is_signature_valid", "sender", "size_bytes")
     id: Hash
     """Hash of the signed bytes."""
+    sender: Address
+    """The paying account."""
     size_bytes: int
     """Size of the signed bytes."""
     envelope: EthereumEnvelope | None
@@ -102,11 +104,6 @@ class SignedTransaction(
 
     For Ethereum transactions, the complete encoded transaction.
     """
-
-    @property
-    def sender(self) -> Address:
-        """The paying account."""
-        return get_address(self.transaction.authority)
 
 
 def _compute_id(signed: SignedTransaction) -> Hash:
@@ -137,6 +134,7 @@ def _is_signed(signed: SignedTransaction) -> bool:
 _DERIVE: Final[dict[str, Callable[[Any], object]]] = {
     "envelope": _read_signature,
     "id": _compute_id,
+    "sender": lambda signed: get_address(signed.transaction.authority),
     "is_signature_valid": _is_signed,
     "size_bytes": lambda signed: len(encode_transaction(signed)),
 }

@@ -99,11 +99,13 @@ class Phone(Page):
         self.seen = await self.send("GET /class/me")
 
     async def _send_taps(self) -> bool:
-        """Return whether the answer has the page. That of 0.15.0 doesn't, so there a phone sends two requests."""
-        answer = await self.send("POST /class/me/taps", {"count": round(TAPS_PER_S * PHONE_POLL_S), "with_page": True})
-        page = answer and answer.get("page")
-        self.seen = page or self.seen
-        return bool(page)
+        """Return whether the answer has brought the page up to date. That of 0.15.0 doesn't, so its phones ask, too."""
+        taps = {"count": round(TAPS_PER_S * PHONE_POLL_S), "version": self.seen.get("version")}
+        answer = await self.send("POST /class/me/taps", taps)
+        if answer is None or "page" not in answer:
+            return False
+        self.seen = answer["page"] or self.seen
+        return True
 
 
 Press = Callable[[Phone], Awaitable[Any]]

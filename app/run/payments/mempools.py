@@ -24,15 +24,19 @@ def remember[T](world: World, at_us: TimeUs, head: BlockRecord, key: object, com
 
     Several parts of a page ask for the same, and so does a phone every two seconds while its payment waits.
     """
-    changes = len(world.history.records), world.network.links.count_changes(world.now_us)
-    if _is_calm(world, at_us, head, changes):
-        known = _while_calm.get(world, changes, dict)
-    else:
-        known = _for_a_moment.get(world, (changes, at_us, world.kernel.steps), dict)
+    changes, moment = identify_mempools(world, at_us, head)
+    kept = _while_calm if moment is None else _for_a_moment
+    known = kept.get(world, (changes, moment), dict)
     if (head.index, key) not in known:
         known[head.index, key] = compute()
     found: T = known[head.index, key]
     return found
+
+
+def identify_mempools(world: World, at_us: TimeUs, head: BlockRecord) -> tuple[object, object]:
+    """Return what stays equal as long as the mempools on a block do: the run's changes, and unless calm, the moment."""
+    changes = len(world.history.records), world.network.links.count_changes(world.now_us)
+    return changes, None if _is_calm(world, at_us, head, changes) else (at_us, world.kernel.steps)
 
 
 def _is_calm(world: World, at_us: TimeUs, head: BlockRecord, changes: object) -> bool:

@@ -111,7 +111,7 @@ def find_scene(room: Classroom) -> SceneName:
 def describe_stage(room: Classroom, node: int | None = None) -> StageModel:
     """Return the scene with its data, for the projector or for a node's owner."""
     now_us = room.host.now_us
-    stage = room.share(_describe_common_stage).model_copy()
+    stage = room.share(describe_common_stage).model_copy()
     if stage.scene == "question" and node is None:
         stage.story = _describe_story(room)
     elif stage.scene == "chain":
@@ -123,8 +123,8 @@ def describe_stage(room: Classroom, node: int | None = None) -> StageModel:
     return stage
 
 
-def _describe_common_stage(room: Classroom) -> StageModel:
-    """Return what is the same on all pages."""
+def describe_common_stage(room: Classroom) -> StageModel:
+    """Return what is the same on all pages, for ``Classroom.share``."""
     world = room.host.world
     now_us = room.host.now_us
     stage = StageModel(scene=find_scene(room), title="", controls=[*list_controls(room)])

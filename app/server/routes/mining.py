@@ -11,6 +11,7 @@ from app.server.classroom.stage import check_control
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room
 from app.server.routes.own_page import OwnModel, describe_own_page
+from app.server.routes.page_version import UNKNOWN, identify_page
 from app.server.routes.participants import check_online
 from chain.errors import CommandRefused
 from chain.simulation.commands import MineBlock
@@ -24,7 +25,7 @@ class TapsModel(BaseModel):
     hashes: list[str] = Field(description="How the hashes that were tried begin. Empty if the taps came too fast.")
     has_won: bool = Field(description="Whether the last of them has found a block.")
     mining: MiningModel | None
-    page: OwnModel | None = Field(default=None, description="If you have asked for it: what `GET /class/me` returns.")
+    page: OwnModel | None = Field(default=None, description="Your `/class/me`, if it differs from the `version`.")
 
 
 @mining.post("/me/taps")
@@ -32,21 +33,21 @@ async def tap(
     room: Room,
     node: Own,
     count: Annotated[int, Body(ge=1, le=10**6)] = 1,
-    *,
-    with_page: Annotated[bool, Body(strict=True)] = False,
+    version: Annotated[str | None, Body(max_length=120)] = None,
 ) -> TapsModel:
     """Try hashes for the next block. Taps beyond `mining.taps_per_s` don't count.
 
-    `with_page`, the answer also says what else has changed, which spares a request for `/class/me`.
+    With the `version` of your `/class/me`, the answer says whether anything else has changed, which spares a request.
     """
     await room.host.settle()
     check_online(room, node)
-    if reason := explain_closed(room):
+    if reason := room.share(explain_closed):
         raise CommandRefused("command/moment", reason)
     room.check_order(MineBlock(node))
     made, has_won = await room.mining.tap(node, count)
     hashes = [found.hash[:SHOWN_DIGITS] for found in made]
-    if not with_page:
+    has_news = version is not None and (version == UNKNOWN or version != identify_page(room, node))
+    if not has_news:
         return TapsModel(hashes=hashes, has_won=has_won, mining=describe_mining(room, node))
     page = describe_own_page(room, node)
     return TapsModel(hashes=hashes, has_won=has_won, mining=page.mining, page=page)

@@ -25,6 +25,7 @@ from app.server.routes.classroom import (
     find_leader,
     see_network,
 )
+from app.server.routes.page_version import identify_page
 from app.web.blocks import ClassBlockModel, list_blocks
 from app.web.payments import PaymentModel, list_payments
 from chain.adversary.byzantine import Byzantine
@@ -57,11 +58,13 @@ class OwnModel(PersonModel, SharedModel):
     mining: MiningModel | None = Field(description="The mining game, if `can_find_blocks` is true.")
     has_messages: bool = Field(description="Whether the teacher allows messages in payments.")
     own_faults: list[pages.ActiveFaultModel] = Field(description="Those of `broken` that are aimed at your node.")
+    version: str = Field(default="", description="Send it with your taps, to hear whether this page has changed.")
 
 
 def describe_own_page(room: Classroom, node: int) -> OwnModel:
     """Return the page of a node's owner."""
-    shared = describe_all(room, node) | {"board": describe_own_board(room, node)}
+    version = identify_page(room, node)  # first, so that it is never newer than the page
+    shared = describe_all(room, node) | {"board": describe_own_board(room, node), "version": version}
     return _describe_own(room, node, shared, has_messages=room.controls.has_messages)
 
 

@@ -1,6 +1,7 @@
 """A full lecture hall: its phones share the server's work, and none of them sees anything later for that."""
 
 import cProfile
+import random
 import re
 from collections.abc import AsyncIterator
 from types import SimpleNamespace
@@ -115,16 +116,49 @@ async def test_a_phone_costs_hardly_more_in_a_class_ten_times_as_large(saves, ac
     assert shown == {*get_args(SceneName)}, "the benchmark has every scene"
 
 
-async def test_the_answer_to_taps_has_the_page_if_that_is_asked_for(room: SmallClass) -> None:
-    assert (await room.do("Ana", "POST", "/class/me/taps"))["page"] is None
+async def test_the_answer_to_taps_has_the_page_only_if_that_has_changed(room: SmallClass) -> None:
+    version = (await room.do("Ana", "GET", "/class/me"))["version"]
+    assert (await room.do("Ana", "POST", "/class/me/taps", version=version))["page"] is None
     await room.do("Ben", "POST", "/class/me/payments", to="Ana", amount="2")
     await room.do("teacher", "PUT", "/class/question", ask="Who checks?", answers=["Banks", "Nodes"])
     room.wait(2)
-    answer = await room.do("Ana", "POST", "/class/me/taps", count=2, with_page=True)
-    assert answer["page"] == await room.do("Ana", "GET", "/class/me")
+    assert (await room.do("Ana", "POST", "/class/me/taps"))["page"] is None, "it wasn't asked for"
+    room.wait(1)
+    answer = await room.do("Ana", "POST", "/class/me/taps", version=version)
     assert answer["page"]["question"]["ask"] == "Who checks?"
     assert answer["page"]["sent"][0]["text"] == "+2 CR · Ben"
     assert answer["mining"] == answer["page"]["mining"]
+
+
+ACTIONS = ("partition half for 40s", "lag @Ana by 4s for 1m", "stop @Ben for 20s", "churn for 30s", "mine-block node=0")
+
+
+@pytest.mark.parametrize("seed", range(4))
+async def test_pages_with_the_same_version_are_equal(saves, access, monkeypatch, seed: int) -> None:
+    monkeypatch.setattr(class_client, "SETTINGS", (*class_client.SETTINGS, "traffic.rate_per_s=0.2"))
+    dice = random.Random(seed)
+    pages: dict[str, Any] = {}
+    repeats = 0
+    async with open_class(saves, access, monkeypatch, NAMES) as room:
+        await room.do("Ana", "PUT", "/class/me/pool", name="Otters")
+        await room.do("Ben", "PUT", "/class/me/pool", name="Otters")
+        happenings = [
+            lambda: room.send("teacher", "POST", "/run/actions", text=dice.choice(ACTIONS)),
+            lambda: room.send("teacher", "PUT", "/class/scene", scene=dice.choice(["lobby", "chain", "mining"])),
+            lambda: room.send("teacher", "PUT", "/class/shown", node=room.nodes[dice.choice(NAMES)]),
+            lambda: room.send("Ben", "POST", "/class/me/payments", to="Ana", amount="1"),
+            lambda: room.send("Ana", "POST", "/class/me/withholding", is_on=dice.random() < 0.5),
+        ]
+        for _ in range(150):
+            room.wait(1)
+            await room.send(dice.choice(NAMES), "POST", "/class/me/taps", count=2)
+            if dice.random() < 0.08:
+                await dice.choice(happenings)()
+            for name in NAMES[:2]:
+                page = await room.do(name, "GET", "/class/me") | {"mining": None}
+                repeats += page["version"] in pages
+                assert page == pages.setdefault(page["version"], page)
+    assert repeats > 30
 
 
 async def test_a_block_takes_in_payments_as_soon_as_the_race_is_on(room: SmallClass) -> None:

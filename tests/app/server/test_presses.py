@@ -145,7 +145,7 @@ async def test_mining_taps_crowd_out_no_payment_that_may_still_be_repeated(page:
     delayed_key = await page.make_key()
     for number in range(6):
         page.now_ms += 2000
-        assert (await page.send(f'"taps {number}"', "POST", "/class/me/taps", ana, with_page=True)).is_success
+        assert (await page.send(f'"taps {number}"', "POST", "/class/me/taps", ana, version="")).is_success
     assert (await page.send(payment_key, *PAY, ana, **PAYMENT)).status_code == 201
     assert await count_payments(page) == 1
     assert (await page.send(delayed_key, *PAY, ana, **PAYMENT)).status_code == 201

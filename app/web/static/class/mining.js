@@ -1,5 +1,5 @@
 // Mining on a phone. The server announces the next hashes, so each tap shows its own at once. The taps are then sent in
-// batches, and only the server says who has won. Its answer has the whole page, so a phone that taps needn't ask for it.
+// batches, and only the server says who has won. Its answer also has any other news, so a phone that taps needn't ask.
 import { byId, classes, h, plural } from "../components/dom.js";
 import { Notice } from "../components/form.js";
 import { act, post, postAndLoad, request, showMessage } from "./api.js";
