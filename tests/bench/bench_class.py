@@ -1,8 +1,9 @@
 """The server's load in each scene of a class: python -m tests.bench.bench_class [PEOPLE ...]. Needs Linux.
 
 Starts its own server on the loopback address, and takes one class through all scenes. The phones, the projector and the
-teacher's page send what the real pages do. While mining, all tap as fast as counts, half of them in pools. In other
-scenes, each student presses what there is to press once in half a minute.
+teacher's page send what the real pages do. While mining, all tap as fast as counts, half of them in pools. Where
+there is something else to press, such as a payment or a vote, the scene is timed twice: while each student presses it
+once in half a minute, and right after that.
 
 With --beside, another installation's class first mines, and each scene's load is also given as a ratio to that.
 """
@@ -25,7 +26,7 @@ from typing import Any, NamedTuple
 from app.server.classroom.pools import POOLS
 from tests.bench.class_pages import PHONE_POLL_S, Page, Phone, Press, Screen
 
-WARM_UP_S = 8.0
+WARM_UP_S = 6.0
 PRESS_EVERY_S = 30.0
 FIRST_NAMES = ["Amara", "Bao", "Chiara", "Dmitri", "Elif", "Femi", "Greta", "Hamid", "Inés", "Jun", "Kwame", "Lucía"]
 SURNAMES = ["Abara", "Brandt", "Costa", "Dubois", "Eriksen", "Fischer", "García", "Haddad", "Ito", "Jansen", "Kowalski"]
@@ -72,7 +73,7 @@ class Scene(NamedTuple):
 
     name: str
     part: str = ""
-    """Its part of a plan. The first scenes have no plan, so phones show all controls."""
+    """Its part of a plan. The first scene has no plan, so phones show all controls."""
     press: Press | None = None
     is_mining: bool = False
     goes_on: int = 0
@@ -83,7 +84,7 @@ SCENES = (
     Scene("mining", is_mining=True),
     Scene("lobby", 'scene = "lobby"'),
     Scene("paying", 'scene = "chain"', pay),
-    Scene("mining and paying", 'scene = "mining"', pay, is_mining=True),
+    Scene("mining in a plan", 'scene = "mining"', pay, is_mining=True),
     Scene("question", 'ask = "Who can take a payment back?"\nanswers = ["The bank", "Nobody"]\nright = 2', answer),
     Scene("drill", 'drill = "bonus"', judge_bait),
     Scene("heading", 'heading = "A short break"'),
@@ -175,28 +176,36 @@ async def keep_pressing(phone: Phone, press: Press, followed: list[Phone]) -> No
         await asyncio.sleep(PRESS_EVERY_S)
 
 
-async def measure(server: Server, phones: list[Phone], scene: Scene, seconds: float) -> Load:
-    """Begin a scene, and let all pages run."""
+async def measure(server: Server, phones: list[Phone], scene: Scene, seconds: float) -> dict[str, Load]:
+    """Begin a scene, and let all pages run. Return the loads by name: while students press, if they can, and after."""
     teacher = Screen(server.url, server.token)
     await begin(scene, teacher)
     for phone in phones:
         await phone.load()
         phone.is_tapping = scene.is_mining
     projector = Screen(server.url, server.token)
-    followed = list[Phone]()
     loops = [teacher.follow("/class", "/class/controls"), projector.follow("/class/screen")]
     loops += [phone.follow(PHONE_POLL_S * number / len(phones)) for number, phone in enumerate(phones)]
-    if scene.press is not None:
-        loops += [keep_pressing(phone, scene.press, followed) for phone in phones]
+    followed = list[Phone]()
+    loads = {}
     async with asyncio.TaskGroup() as group:
-        tasks = [group.create_task(loop) for loop in loops]
+        following = [group.create_task(loop) for loop in loops]
+        if scene.press is not None:
+            pressing = [group.create_task(keep_pressing(phone, scene.press, followed)) for phone in phones]
         await asyncio.sleep(WARM_UP_S)
-        load = await observe(server, phones, followed, seconds)
-        for task in tasks:
-            task.cancel()
+        if scene.press is not None:
+            loads[f"{scene.name}, all pressing"] = await observe(server, phones, followed, seconds)
+            cancel(pressing)
+        loads[scene.name] = await observe(server, phones, followed, seconds)
+        cancel(following)
     for page in (teacher, projector, *phones):
         page.close()
-    return load
+    return loads
+
+
+def cancel(tasks: list[asyncio.Task[None]]) -> None:
+    for task in tasks:
+        task.cancel()
 
 
 async def observe(server: Server, phones: list[Phone], followed: list[Phone], seconds: float) -> Load:
@@ -230,11 +239,11 @@ async def time_scenes(python: str, people: int, scenes: Sequence[Scene], seconds
     with serve(python, people) as server:
         phones = await join(server, people)
         for scene in scenes:
-            load = await measure(server, phones, scene, seconds)
-            ratio = "" if base is None else f"{load.cores / base.cores:.2f}"
-            traffic = f"{load.requests_per_s:.0f}", f"{load.megabits_per_s:.1f}", load.presses
-            waits = f"{load.median_ms:.0f}", f"{load.late_ms:.0f}"
-            print_cells(people, scene.name, f"{load.cores:.2f}", ratio, *traffic, *waits)
+            for name, load in (await measure(server, phones, scene, seconds)).items():
+                ratio = "" if base is None else f"{load.cores / base.cores:.2f}"
+                traffic = f"{load.requests_per_s:.0f}", f"{load.megabits_per_s:.1f}", load.presses
+                waits = f"{load.median_ms:.0f}", f"{load.late_ms:.0f}"
+                print_cells(people, name, f"{load.cores:.2f}", ratio, *traffic, *waits)
     return load
 
 
