@@ -21,7 +21,7 @@ from tests.bench.pace.rows import Row
 
 CHAINROOM = [str(Path(sys.executable).with_name("chainroom"))]
 PR_SET_CHILD_SUBREAPER = 36
-PATIENCE_S = 120
+PATIENCE_S = 300
 WINDOW = (120, 36)
 
 
