@@ -31,7 +31,8 @@ class BlockText(NamedTuple):
     transactions: tuple[Hash, ...]
 
 
-def _list_secret_finds(world: World, node: int) -> tuple[int, ...]:
+def list_secret_finds(world: World, node: int) -> tuple[int, ...]:
+    """Return when a node has found the blocks that it keeps secret."""
     agent = world.consensus.agents.get(NodeId(node))
     return agent.found_us if isinstance(agent, SecretMiner) else ()
 
@@ -41,7 +42,7 @@ def write_parent(world: World, node: int, winning: Mapping[Hash, str], target: s
 
     Simulated miners and earlier rounds have other targets. A hash that would miss this one is shown by its end.
     """
-    if secret := _list_secret_finds(world, node):
+    if secret := list_secret_finds(world, node):
         return f"After secret block {len(secret)}"
     head = world.view(node).get_head()
     digits = winning.get(head.hash, head.hash.hex())
@@ -52,7 +53,7 @@ def write_parent(world: World, node: int, winning: Mapping[Hash, str], target: s
 def write_block(world: World, node: int, parent: str) -> BlockText:
     """Return a node's next block, as it would be now."""
     head = get_node_head(world, node, world.now_us)
-    secret = filter(None, (world.tables.templates.get((node, at_us)) for at_us in _list_secret_finds(world, node)))
+    secret = filter(None, (world.tables.templates.get((node, at_us)) for at_us in list_secret_finds(world, node)))
     taken = {known for template in secret for known in template.transactions}
     mempool = get_mempool(world, NodeId(node), world.now_us, head)
     pending = [signed for signed in mempool.pending if signed.id not in taken]

@@ -1,5 +1,6 @@
 """The teacher's settings for a class, and limits on what one student can do to the others."""
 
+from collections import Counter
 from typing import Final, Literal
 
 from pydantic import BaseModel
@@ -57,21 +58,24 @@ class Controls(BaseModel):
         """Record that a node orders the next fault."""
         self.strikers[f"{len(world.faults) + 1} {world.now_us}"] = node
 
-    def compute_allowance(self, world: World, node: int) -> int:
-        """Return how many of the team's coins a student may still spend in the present war game.
+    def compute_allowances(self, world: World) -> dict[int, int]:
+        """Return how many of the team's coins each student may still spend in the present war game, by node.
 
         Each has an equal part, rounded down, so that the quickest can't spend anybody else's.
         """
         since_us, game = world.tables.games[-1]
-        team = get_team(world, game.teams, node)
-        size = sum(get_team(world, game.teams, other) == team for other in world.tables.owners)
-        part: int = max(1, game.coins // size)
-        faults = (fault for fault in world.faults if fault.since_us >= since_us)
-        own = (fault for fault in faults if self.strikers.get(f"{fault.number} {fault.since_us}") == node)
-        return max(0, part - sum(compute_price(fault.command, len(fault.nodes)) for fault in own))
+        teams = {node: get_team(world, game.teams, node) for node in world.tables.owners}
+        sizes = Counter(teams.values())
+        spent = Counter[int | None]()
+        for fault in world.faults:
+            striker = self.strikers.get(f"{fault.number} {fault.since_us}")
+            if fault.since_us >= since_us:
+                spent[striker] += compute_price(fault.command, len(fault.nodes))
+        parts = {node: max(1, game.coins // sizes[team]) for node, team in teams.items()}
+        return {node: max(0, part - spent[node]) for node, part in parts.items()}
 
     def check_allowance(self, world: World, node: int, price: int) -> None:
         """Refuse a strike that costs more than a student's part of the budget. Raises Refusal."""
-        if price > (allowance := self.compute_allowance(world, node)):
+        if price > (allowance := self.compute_allowances(world)[node]):
             text = f"This costs {plural(price, 'coin')}. Of your part of the team's coins, you have {allowance} left."
             raise Refusal("minutes", text)

@@ -31,8 +31,12 @@ def describe_game(room: Classroom, node: int) -> GameModel | None:
     team = teams[get_team(world, len(teams), node) - 1]
     own_name = world.tables.owners[node].name
     mates = [name for name in team.mates if name != own_name]
-    allowance = min(room.controls.compute_allowance(world, node), team.allowance)
+    allowance = min(room.share(_list_allowances)[node], team.allowance)
     return team.model_copy(update={"mates": mates, "allowance": allowance})
+
+
+def _list_allowances(room: Classroom) -> dict[int, int]:
+    return room.controls.compute_allowances(room.host.world)
 
 
 def _describe_teams(room: Classroom) -> list[GameModel]:

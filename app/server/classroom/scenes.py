@@ -108,19 +108,31 @@ def find_scene(room: Classroom) -> SceneName:
     return "chain" if chosen in ("thief", "war-game") or (chosen == "lobby" and is_eventful) else chosen
 
 
-def describe_stage(room: Classroom, node: int | None = None) -> StageModel:
+def describe_stage(room: Classroom, ledger: list[LedgerBoxModel], node: int | None = None) -> StageModel:
     """Return the scene with its data, for the projector or for a node's owner."""
-    now_us = room.host.now_us
-    stage = room.share(describe_common_stage).model_copy()
+    stage = room.share(describe_common_stage).model_copy(update={"ledger": ledger})
     if stage.scene == "question" and node is None:
         stage.story = _describe_story(room)
-    elif stage.scene == "chain":
-        stage.ledger = room.share(_begin_ledgers).describe(now_us, node)
-    elif stage.scene == "lesson" and room.share(_has_personal_step):
-        stage.ledger = room.share(_begin_ledgers).describe(now_us, node, skips_empty=True)
     elif stage.scene == "podium" and node is not None:
         stage.standing = describe_standing(room, node)
     return stage
+
+
+def describe_ledger(room: Classroom, node: int | None = None) -> list[LedgerBoxModel]:
+    """Return the scene's ledger, if it has one."""
+    if not room.share(shows_ledger):
+        return []
+    is_lesson = room.share(describe_common_stage).scene == "lesson"
+    return room.share(_begin_ledgers).describe(room.host.now_us, node, skips_empty=is_lesson)
+
+
+def shows_ledger(room: Classroom) -> bool:
+    """Return whether students pay in this scene, or in the lesson's present or last step."""
+    scene = room.share(describe_common_stage).scene
+    progress = room.get_progress()
+    if scene != "lesson" or progress is None:
+        return scene == "chain"
+    return progress.is_for_each(progress.lesson.step[-1] if progress.is_done else progress.step)
 
 
 def describe_common_stage(room: Classroom) -> StageModel:
@@ -152,14 +164,6 @@ def describe_common_stage(room: Classroom) -> StageModel:
 
 def _begin_ledgers(room: Classroom) -> Ledgers:
     return Ledgers(room.host.world)
-
-
-def _has_personal_step(room: Classroom) -> bool:
-    """Return whether each student does the lesson's present step or, at its end, the last one."""
-    progress = room.get_progress()
-    if progress is None:
-        return False
-    return progress.is_for_each(progress.lesson.step[-1] if progress.is_done else progress.step)
 
 
 def _describe_story(room: Classroom) -> dict[str, Any] | None:

@@ -1,20 +1,22 @@
 """What a participant's page shows."""
 
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from pydantic import Field
 
 from app.course.forms import StepFormModel, build_form
 from app.course.lesson import Step
+from app.run.cache import per_world
 from app.server.classroom import pages
 from app.server.classroom.board import BoardModel
 from app.server.classroom.game_pages import GameModel, describe_game
+from app.server.classroom.ledger import LedgerBoxModel
 from app.server.classroom.lesson_words import describe_own_lesson, list_lines
 from app.server.classroom.own_board import describe_own_board
 from app.server.classroom.race_pages import MiningModel, can_mine, describe_mining
 from app.server.classroom.recipients import Recipients
 from app.server.classroom.room import Classroom
-from app.server.classroom.scenes import StageModel, describe_stage
+from app.server.classroom.scenes import StageModel, describe_ledger, describe_stage, shows_ledger
 from app.server.classroom.stage import get_plan
 from app.server.classroom.steps import find_amount, find_own_step
 from app.server.routes.classroom import (
@@ -25,7 +27,7 @@ from app.server.routes.classroom import (
     find_leader,
     see_network,
 )
-from app.server.routes.page_version import identify_page
+from app.server.routes.page_version import identify_chain, identify_page
 from app.web.blocks import ClassBlockModel, list_blocks
 from app.web.payments import PaymentModel, list_payments
 from chain.adversary.byzantine import Byzantine
@@ -61,6 +63,19 @@ class OwnModel(PersonModel, SharedModel):
     version: str = Field(default="", description="Send it with your taps, to hear whether this page has changed.")
 
 
+class _Chain(NamedTuple):
+    """The part of a page that is read from the chain. It takes most of the work, and changes rarely."""
+
+    person: dict[str, Any]
+    payments: list[PaymentModel]
+    blocks: list[ClassBlockModel]
+    ledger: list[LedgerBoxModel]
+
+
+_chains = per_world(dict[int, tuple[object, _Chain]])
+"""By node, with what each was read for."""
+
+
 def describe_own_page(room: Classroom, node: int) -> OwnModel:
     """Return the page of a node's owner."""
     version = identify_page(room, node)  # first, so that it is never newer than the page
@@ -80,20 +95,41 @@ def find_step_number(room: Classroom, step: Step | None) -> int | None:
     return next((number for number, other in enumerate(steps, 1) if other is step), None)
 
 
-def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_messages: bool) -> OwnModel:
+def _get_chain(room: Classroom, node: int, *, has_messages: bool) -> _Chain:
+    known = _chains(room.host.world)
+    key = identify_chain(room, node), room.share(shows_ledger), has_messages
+    if node not in known or known[node][0] != key:
+        known[node] = key, _read_chain(room, node, has_messages=has_messages)
+    return known[node][1]
+
+
+def _read_chain(room: Classroom, node: int, *, has_messages: bool) -> _Chain:
     world = room.host.world
     now_us = room.host.now_us
     used = world.get_used_node(node)
     address = world.tables.owners[node].address
-    payments = list_payments(world, now_us, used, address, has_messages=has_messages, network=room.share(see_network))
+    network = room.share(see_network)
+    return _Chain(
+        person=describe_person(room, node),
+        payments=list_payments(world, now_us, used, address, has_messages=has_messages, network=network),
+        blocks=list_blocks(world, now_us, room.share(find_leader), used),
+        ledger=describe_ledger(room, node),
+    )
+
+
+def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_messages: bool) -> OwnModel:
+    world = room.host.world
+    now_us = room.host.now_us
+    used = world.get_used_node(node)
+    person, payments, blocks, ledger = _get_chain(room, node, has_messages=has_messages)
     people = Recipients(room, node).list_names()
     words = describe_own_lesson(room, node, shared["lesson_words"])
     shared = shared | {"lesson": list_lines(words), "lesson_words": words}
     step = find_own_step(room, node)
     return OwnModel(
-        **describe_person(room, node),
+        **person,
         **shared,
-        stage=describe_stage(room, node),
+        stage=describe_stage(room, ledger, node),
         has_plan=get_plan(room) is not None,
         is_shown=node == room.shown,
         notice=room.get_notice(),
@@ -108,7 +144,7 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
         step_number=find_step_number(room, step),
         payments=[f"{_STEP_MARKS[payment.step]} {payment.text}" for payment in payments],
         people=people,
-        chain=list_blocks(world, now_us, room.share(find_leader), used),
+        chain=blocks,
         sent=payments,
         mining=describe_mining(room, node),
         has_messages=has_messages,

@@ -13,6 +13,7 @@ import pytest_asyncio
 from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
 from app.server.classroom.scenes import SceneName
+from app.server.routes.own_page import _chains
 from app.web.files import STATIC
 from tests.bench import class_pages
 from tests.bench.bench_class import SCENES, Scene, begin
@@ -53,6 +54,17 @@ async def room(saves: Saves, access: Authenticator, monkeypatch: pytest.MonkeyPa
         yield opened
 
 
+async def load_anew(room: SmallClass, name: str) -> Any:
+    """Return a page for which nothing was remembered, and leave the memory of each phone's chain as it was."""
+    chains = _chains(room.host.world)
+    kept = dict(chains)
+    chains.clear()
+    room.classroom.forget_shared()
+    page = await room.do(name, "GET", "/class/me")
+    chains.update(kept)
+    return page
+
+
 async def enter(room: SmallClass, scene: Scene) -> None:
     await begin(scene, Device(room, "teacher"))
     if "step for each" in scene.name:
@@ -68,8 +80,7 @@ async def test_every_page_shows_a_press_at_once(room: SmallClass, scene: Scene) 
     async def check_pages() -> None:
         shown = [await phone.load() for phone in phones]
         for phone, page in zip(phones, shown, strict=True):
-            room.classroom.forget_shared()
-            assert page == await phone.load()
+            assert page == await load_anew(room, phone.who)
 
     await check_pages()
     await enter(room, scene)
@@ -134,7 +145,7 @@ ACTIONS = ("partition half for 40s", "lag @Ana by 4s for 1m", "stop @Ben for 20s
 
 
 @pytest.mark.parametrize("seed", range(4))
-async def test_pages_with_the_same_version_are_equal(saves, access, monkeypatch, seed: int) -> None:
+async def test_no_page_is_outdated_and_those_of_one_version_are_equal(saves, access, monkeypatch, seed: int) -> None:
     monkeypatch.setattr(class_client, "SETTINGS", (*class_client.SETTINGS, "traffic.rate_per_s=0.2"))
     dice = random.Random(seed)
     pages: dict[str, Any] = {}
@@ -156,9 +167,39 @@ async def test_pages_with_the_same_version_are_equal(saves, access, monkeypatch,
                 await dice.choice(happenings)()
             for name in NAMES[:2]:
                 page = await room.do(name, "GET", "/class/me") | {"mining": None}
+                assert page == await load_anew(room, name) | {"mining": None}
                 repeats += page["version"] in pages
                 assert page == pages.setdefault(page["version"], page)
     assert repeats > 30
+
+
+async def test_a_phone_says_that_blocks_are_overdue_although_nothing_has_happened(saves, access, monkeypatch) -> None:
+    settings = ("consensus.protocol=tendermint", "network.nodes=12", "traffic.rate_per_s=0")
+    monkeypatch.setattr(class_client, "SETTINGS", settings)
+    async with open_class(saves, access, monkeypatch, NAMES) as room:
+        room.wait(3)
+        await room.do("Ana", "POST", "/class/me/payments", to="Ben", amount="3")
+        room.wait(1)
+        await room.do("teacher", "POST", "/run/actions", text="lag all by 10m for 20m")
+        texts = set()
+        for _ in range(12):
+            room.wait(20)
+            page = await room.do("Ana", "GET", "/class/me")
+            assert page == await load_anew(room, "Ana")
+            texts.add(page["sent"][0]["where"])
+    assert any("no block for" in text for text in texts), texts
+
+
+async def test_a_phone_shows_a_secret_block_that_nobody_else_has_heard_of(room: SmallClass) -> None:
+    await room.do("Ana", "POST", "/class/me/withholding", is_on=True)
+    await room.do("teacher", "POST", "/run/actions", text="set-hash-rate node=@Ana hash_rate_per_s=20000000000000")
+    states = set()
+    for _ in range(60):
+        room.wait(1)
+        page = await room.do("Ana", "GET", "/class/me")
+        assert page == await load_anew(room, "Ana")
+        states |= {block["state"] for block in page["chain"]}
+    assert "secret" in states
 
 
 async def test_a_block_takes_in_payments_as_soon_as_the_race_is_on(room: SmallClass) -> None:
