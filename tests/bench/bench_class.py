@@ -5,7 +5,7 @@ teacher's page send what the real pages do. While mining, all tap as fast as cou
 there is something else to press, such as a payment or a vote, the scene is timed twice: while each student presses it
 once in half a minute, and right after that.
 
-With --beside, another installation's class first mines, and each scene's load is also given as a ratio to that.
+With --beside, another installation's class mines all the while, and each row has its ratio to that.
 """
 
 import argparse
@@ -17,8 +17,8 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import AsyncIterator, Coroutine, Iterable, Iterator, Sequence
+from contextlib import AsyncExitStack, asynccontextmanager, contextmanager
 from pathlib import Path
 from statistics import quantiles
 from typing import Any, NamedTuple
@@ -118,7 +118,6 @@ class Load(NamedTuple):
     megabits_per_s: float
     median_ms: float
     late_ms: float
-    presses: int
 
 
 @contextmanager
@@ -167,49 +166,56 @@ async def begin(scene: Scene, teacher: Screen) -> None:
         assert await teacher.send("POST /class/next", {"key": button["key"]}), scene.name
 
 
-async def keep_pressing(phone: Phone, press: Press, followed: list[Phone]) -> None:
+async def keep_pressing(phone: Phone, press: Press) -> None:
     await asyncio.sleep(chance.uniform(0, PRESS_EVERY_S))
     while True:
-        if await press(phone):
-            followed.append(phone)
+        await press(phone)
         await phone.load()
         await asyncio.sleep(PRESS_EVERY_S)
 
 
-async def measure(server: Server, phones: list[Phone], scene: Scene, seconds: float) -> dict[str, Load]:
-    """Begin a scene, and let all pages run. Return the loads by name: while students press, if they can, and after."""
+class Hall(NamedTuple):
+    """A class and its phones."""
+
+    server: Server
+    phones: list[Phone]
+
+
+@asynccontextmanager
+async def open_hall(python: str, people: int) -> AsyncIterator[Hall]:
+    with serve(python, people) as server:
+        yield Hall(server, await join(server, people))
+
+
+@asynccontextmanager
+async def running(loops: Iterable[Coroutine[Any, Any, None]]) -> AsyncIterator[None]:
+    async with asyncio.TaskGroup() as group:
+        tasks = [group.create_task(loop) for loop in loops]
+        yield
+        for task in tasks:
+            task.cancel()
+
+
+@asynccontextmanager
+async def showing(hall: Hall, scene: Scene) -> AsyncIterator[None]:
+    """Begin a scene, and let all pages follow it."""
+    server, phones = hall
     teacher = Screen(server.url, server.token)
+    projector = Screen(server.url, server.token)
     await begin(scene, teacher)
     for phone in phones:
         await phone.load()
         phone.is_tapping = scene.is_mining
-    projector = Screen(server.url, server.token)
     loops = [teacher.follow("/class", "/class/controls"), projector.follow("/class/screen")]
     loops += [phone.follow(PHONE_POLL_S * number / len(phones)) for number, phone in enumerate(phones)]
-    followed = list[Phone]()
-    loads = {}
-    async with asyncio.TaskGroup() as group:
-        following = [group.create_task(loop) for loop in loops]
-        if scene.press is not None:
-            pressing = [group.create_task(keep_pressing(phone, scene.press, followed)) for phone in phones]
-        await asyncio.sleep(WARM_UP_S)
-        if scene.press is not None:
-            loads[f"{scene.name}, all pressing"] = await observe(server, phones, followed, seconds)
-            cancel(pressing)
-        loads[scene.name] = await observe(server, phones, followed, seconds)
-        cancel(following)
+    async with running(loops):
+        yield
     for page in (teacher, projector, *phones):
         page.close()
-    return loads
 
 
-def cancel(tasks: list[asyncio.Task[None]]) -> None:
-    for task in tasks:
-        task.cancel()
-
-
-async def observe(server: Server, phones: list[Phone], followed: list[Phone], seconds: float) -> Load:
-    followed.clear()
+async def measure(hall: Hall, seconds: float) -> Load:
+    server, phones = hall
     for phone in phones:
         phone.took_ms = []
         phone.received_bytes = 0
@@ -226,7 +232,6 @@ async def observe(server: Server, phones: list[Phone], followed: list[Phone], se
         megabits_per_s=8e-6 * sum(phone.received_bytes for phone in phones) / wall_s,
         median_ms=percentiles[49],
         late_ms=percentiles[98],
-        presses=len(followed),
     )
 
 
@@ -234,37 +239,49 @@ def print_cells(*cells: object) -> None:
     print(f"| {' | '.join(map(str, cells))} |", flush=True)
 
 
-async def time_scenes(python: str, people: int, scenes: Sequence[Scene], seconds: float, base: Load | None) -> Load:
-    """Print a line for each scene, and return the load of the last one."""
-    with serve(python, people) as server:
-        phones = await join(server, people)
-        for scene in scenes:
-            for name, load in (await measure(server, phones, scene, seconds)).items():
-                ratio = "" if base is None else f"{load.cores / base.cores:.2f}"
-                traffic = f"{load.requests_per_s:.0f}", f"{load.megabits_per_s:.1f}", load.presses
-                waits = f"{load.median_ms:.0f}", f"{load.late_ms:.0f}"
-                print_cells(people, name, f"{load.cores:.2f}", ratio, *traffic, *waits)
-    return load
+async def print_row(name: str, halls: Sequence[Hall], seconds: float) -> None:
+    """Measure the first class, and at the same time the one beside it."""
+    load, *others = await asyncio.gather(*(measure(hall, seconds) for hall in halls))
+    traffic = f"{load.requests_per_s:.0f}", f"{load.megabits_per_s:.1f}"
+    waits = f"{load.median_ms:.0f}", f"{load.late_ms:.0f}"
+    cells = [len(halls[0].phones), name, f"{load.cores:.2f}", *traffic, *waits]
+    for other in others:
+        cells += [f"{other.cores:.2f}", f"{other.requests_per_s:.0f}", f"{load.cores / other.cores:.2f}"]
+    print_cells(*cells)
+
+
+async def time_scene(scene: Scene, halls: Sequence[Hall], seconds: float) -> None:
+    async with showing(halls[0], scene):
+        if scene.press is None:
+            await asyncio.sleep(WARM_UP_S)
+        else:
+            async with running(keep_pressing(phone, scene.press) for phone in halls[0].phones):
+                await asyncio.sleep(WARM_UP_S)
+                await print_row(f"{scene.name}, all pressing", halls, seconds)
+        await print_row(scene.name, halls, seconds)
 
 
 async def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("people", nargs="*", type=int, default=[30, 300], metavar="PEOPLE")
-    parser.add_argument("--seconds", type=float, default=20, help="for which each scene is measured")
+    parser.add_argument("--seconds", type=float, default=15, help="for which each row is measured")
     parser.add_argument("--scene", action="append", choices=[scene.name for scene in SCENES], help="only this one")
     parser.add_argument("--beside", metavar="PYTHON", help="the Python of another installation")
     options = parser.parse_args()
     scenes = [scene for scene in SCENES if scene.name in (options.scene or [scene.name])]
-    titles = ["students", "scene", "cores", "÷ mining beside", "requests/s", "Mbit/s", "presses"]
-    titles += ["median wait, ms", "99 % within, ms"]
+    titles = ["students", "scene", "cores", "requests/s", "Mbit/s", "median wait, ms", "99 % within, ms"]
+    if options.beside:
+        titles += ["cores beside", "requests/s beside", "ratio"]
     print_cells(*titles)
     print_cells(*("---" for _ in titles))
     for people in options.people:
-        base = None
-        if options.beside:
-            beside = SCENES[0]._replace(name="mining beside")
-            base = await time_scenes(options.beside, people, [beside], options.seconds, None)
-        await time_scenes(sys.executable, people, scenes, options.seconds, base)
+        async with AsyncExitStack() as stack:
+            halls = [await stack.enter_async_context(open_hall(sys.executable, people))]
+            if options.beside:
+                halls.append(await stack.enter_async_context(open_hall(options.beside, people)))
+                await stack.enter_async_context(showing(halls[1], SCENES[0]))
+            for scene in scenes:
+                await time_scene(scene, halls, options.seconds)
 
 
 if __name__ == "__main__":

@@ -98,7 +98,7 @@ class _Route(APIRoute):
 class _Admission(HTTPBearer):
     """The checks of every request. They are one dependency, since FastAPI takes longer for each than they do."""
 
-    async def __call__(self, request: Request) -> None:
+    async def __call__(self, request: HTTPConnection) -> None:
         await check_role(request, "reader")
         await check_text(request)
 
